@@ -12,7 +12,7 @@ const chain = [
   { id: 'b', things: { b: { from: 'a.id' } } },
 ];
 
-/** Every job of this line dies, however often it is delivered. */
+/** Makes every job for this line crash. */
 const kills = (bench: Workbench, phase: string, line: string) =>
   bench.memory.faults.fail(
     (call) =>
@@ -38,8 +38,8 @@ async function until(bench: Workbench, id: string, phase: string): Promise<Run> 
   }
 }
 
-describe('a line whose job dies more often than the queue allows (P1)', () => {
-  test('fails in applying, and what the run made is taken back (I2, I11)', async () => {
+describe('a dead-lettered line (P1)', () => {
+  test('fails the apply and triggers a rollback (I2, I11)', async () => {
     const bench = openWorkbench();
     kills(bench, 'applying', 'b');
     const run = await bench.release(7, 'one', chain);
@@ -50,7 +50,7 @@ describe('a line whose job dies more often than the queue allows (P1)', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('fails its rollback in rolling back, and the run still ends', async () => {
+  test('fails its rollback, and the run still ends', async () => {
     const bench = openWorkbench();
     bench.provider.edit('b', 'in the way');
     kills(bench, 'rolling-back', 'a');
@@ -97,7 +97,7 @@ describe('a line whose job dies more often than the queue allows (P1)', () => {
     expect((await bench.run(id)).outcome).toBe('failed');
   });
 
-  test('and that another worker holds is left to it', async () => {
+  test('is left to the worker that holds its claim', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', chain);
     const id = await bench.event('opened', 7, 'one');
@@ -111,7 +111,7 @@ describe('a line whose job dies more often than the queue allows (P1)', () => {
     expect((await bench.run(id)).outcome).toBe('complete');
   });
 
-  test('and that has finished after all repeats its tail', async () => {
+  test('releases its dependents if it had already finished', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', chain);
     const items = bench.memory.items();
@@ -120,10 +120,10 @@ describe('a line whose job dies more often than the queue allows (P1)', () => {
   });
 });
 
-describe('a control step that dies more often than the queue allows (P1)', () => {
+describe('a dead-lettered control step (P1)', () => {
   const dies = (run: string) => ({ format: 1 as const, run, group: '7101' });
 
-  test('while it prepares ends the run failed, with nothing written', async () => {
+  test('during preparation fails the run without writes', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', chain);
     const id = await bench.event('opened', 7, 'one');
@@ -136,7 +136,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('while lines are at work lets them drain, then takes back what the run made', async () => {
+  test('waits for running lines, then rolls back', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', chain);
     const id = await bench.event('opened', 7, 'one');
@@ -151,7 +151,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('told twice is one death: what the run made is still taken back (I2, I10)', async () => {
+  test('still rolls back when delivered twice (I2, I10)', async () => {
     const bench = openWorkbench();
     bench.provider.edit('b', 'in the way');
     bench.pull(7, 'one', chain);
@@ -183,7 +183,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'failed' });
   });
 
-  test('of a run that is done or waits is nothing', async () => {
+  test('is ignored for a finished or waiting run', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', chain);
     const items = bench.memory.items();
@@ -191,7 +191,7 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     expect(bench.memory.items()).toEqual(items);
   });
 
-  test('of an intake takes it out of what the sweep wakes', async () => {
+  test('removes its inbound event from the sweep', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', chain);
     await bench.event('opened', 7, 'one');
@@ -200,10 +200,10 @@ describe('a control step that dies more often than the queue allows (P1)', () =>
     await handleDeadStep(bench.world(), queued.message);
     await bench.sweep();
     expect(bench.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
-    expect(bench.logged).toContainEqual(expect.objectContaining({ level: 'error', message: 'an intake died' }));
+    expect(bench.logged).toContainEqual(expect.objectContaining({ level: 'error', message: 'inbound event was dead-lettered' }));
   });
 
-  test('and dies again ends the run, so that it never stands for ever (I11)', async () => {
+  test('ends the run the second time (I11)', async () => {
     const bench = openWorkbench();
     bench.memory.faults.fail((call) => call.op === 'write' && call.key.sk === 'HEAD' && 'set' in call.change, new Error('this head cannot be written'), 1_000);
     bench.pull(7, 'one', chain);

@@ -8,7 +8,7 @@ const chain = [
   { id: 'b', things: { b: { from: 'a.id' } } },
 ];
 
-/** Loses every message that lies in a queue. */
+/** Drops all queued messages. */
 function loseMessages(bench: Workbench): number {
   let lost = 0;
   while (bench.queues.take()) lost += 1;
@@ -21,7 +21,7 @@ async function opened(): Promise<{ bench: Workbench; id: string }> {
   return { bench, id: await bench.event('opened', 7, 'one') };
 }
 
-test('an intake that was recorded and never queued is woken (P2, P6)', async () => {
+test('wakes an inbound event that was recorded but never queued (P2, P6)', async () => {
   const { bench, id } = await opened();
   expect(loseMessages(bench)).toBe(1);
   await bench.sweep();
@@ -40,7 +40,7 @@ test.each(Array.from({ length: 8 }, (_, at) => at))('a run goes on although ever
   expect(disagreements(bench)).toEqual([]);
 });
 
-test('a dependency whose line is final is taken out of the sets', async () => {
+test('unblocks the dependents of a finished line', async () => {
   const { bench, id } = await opened();
   const tail = (call: { op: string; change?: object }) => call.op === 'write' && 'drop' in (call.change ?? {});
   bench.memory.faults.fail(tail, new Error('died in its tail'), 5);
@@ -51,7 +51,7 @@ test('a dependency whose line is final is taken out of the sets', async () => {
   expect((await bench.run(id)).outcome).toBe('complete');
 });
 
-test('the sweep itself writes nothing, and wakes nothing that is fresh or at rest', async () => {
+test('the sweep writes nothing and does not wake recent or idle runs', async () => {
   const { bench } = await opened();
   await bench.quiet();
   const items = bench.memory.items();

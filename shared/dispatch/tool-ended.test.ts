@@ -12,7 +12,7 @@ const ended = (token: string): Queued => ({
   message: { format: 7, look: 'tool-job', variables: [{ name: tokenVariable, value: token, type: 'PLAINTEXT' }], group: 'tool-job' },
 });
 
-/** A run whose two lines are queued for a phase, and taken by nobody yet. */
+/** A run with two queued lines. */
 async function applying() {
   const bench = openWorkbench();
   bench.pull(1, 'one', [
@@ -24,7 +24,7 @@ async function applying() {
   return { bench, run, lines: () => bench.queues.sent.flatMap((one) => (one.queue === 'lines' ? [one.message] : [])) };
 }
 
-test('the end of a tool job queues its line at once, for the work that is due now', async () => {
+test('the end of a tool job queues its line immediately', async () => {
   const { bench, run, lines } = await applying();
   const before = lines().length;
   const { round, phase } = await bench.run(run);
@@ -32,7 +32,7 @@ test('the end of a tool job queues its line at once, for the work that is due no
   expect(lines().slice(before)).toEqual([{ format: 1, run, round, phase, line: 'second', group: '7101' }]);
 });
 
-test('an end that names no run, no line of it, or a run that is over wakes nobody', async () => {
+test('ignores events for unknown runs, unknown lines and finished runs', async () => {
   const { bench, run, lines } = await applying();
   const before = lines().length;
   for (const token of ['', 'no token', createToolToken('01UNKNOWN', 0, nonce), createToolToken(run, 7, nonce)]) await bench.deliver(ended(token));

@@ -38,7 +38,7 @@ async function deliverControl(bench: Workbench): Promise<void> {
   for (let next = bench.queues.take('control'); next; next = bench.queues.take('control')) await bench.deliver(next);
 }
 
-test('a line message that comes before its line is ready is handed back, and the line is not called blocked', async () => {
+test('a message that arrives early is retried without blocking its line', async () => {
   const { bench, id, line, work } = await queued();
   await expect(work('b')).rejects.toBeInstanceOf(RetryLater);
   expect((await line('b')).result).toBeUndefined();
@@ -47,7 +47,7 @@ test('a line message that comes before its line is ready is handed back, and the
 });
 
 describe('a claim (P1.1)', () => {
-  test('is won by one of two, and hands the other its message back until it ends', async () => {
+  test('has one winner, and the loser retries when it expires', async () => {
     const { bench, line, work } = await queued();
     const { until } = await line('a');
     expect(until).toBe(0);
@@ -59,7 +59,7 @@ describe('a claim (P1.1)', () => {
     expect(bench.provider.writes).toHaveLength(1);
   });
 
-  test('can be taken only when its end has passed by two skews', async () => {
+  test('can be taken only two clock skews after it expires', async () => {
     const { bench, line } = await queued();
     const world = bench.world({ skew: 1_000 });
     const first = await claimLine(world, await line('a'));
@@ -70,7 +70,7 @@ describe('a claim (P1.1)', () => {
     expect(await claimLine(world, await line('a'))).toMatchObject({ claimed: { attempt: 2 } });
   });
 
-  test('of a line that is final or has moved to another round or phase is none', async () => {
+  test('is refused for a finished line or another round or phase', async () => {
     const { bench, line, work } = await queued();
     const stale = await line('a');
     await work('a');
@@ -98,7 +98,7 @@ describe('a result (P1.4)', () => {
     expect(await line('a')).not.toHaveProperty('result');
   });
 
-  test('of a planned line is the first one that came: planning needs no claim', async () => {
+  test('of a plan job needs no claim, and the first one wins', async () => {
     const { bench, line } = await queued();
     const world = bench.world();
     const result = (id: string) => ({ result: { status: 'create' as const, changes: [], outputs: { id } } });
@@ -107,7 +107,7 @@ describe('a result (P1.4)', () => {
     expect((await line('a')).result?.outputs).toEqual({ id: 'first' });
   });
 
-  test.each(['done', 'never'] as const)('whose answer is lost (%s) is recognised', async (effect) => {
+  test.each(['done', 'never'] as const)('survives a lost response (%s)', async (effect) => {
     const { bench, id, work, line } = await queued();
     bench.memory.faults.loseAnswer((call) => call.op === 'write' && 'set' in call.change && call.change.set?.['result'] !== undefined, effect);
     await work('a');
@@ -130,7 +130,7 @@ describe('a message (P2)', () => {
     },
   );
 
-  test('of a line that is done repeats its tail and nothing else', async () => {
+  test('for a finished line only releases its dependents again', async () => {
     const { bench, work } = await queued();
     await work('a');
     const writes = bench.provider.writes.length;
@@ -141,8 +141,8 @@ describe('a message (P2)', () => {
   });
 });
 
-describe('a tail (P1.5)', () => {
-  test('takes the line out of its dependants’ sets, queues whom nothing holds, deletes its own open work', async () => {
+describe('releasing dependents (P1.5)', () => {
+  test('queues the unblocked lines and deletes the open-work item', async () => {
     const { bench, id, work } = await queued();
     const open = () => bench.memory.items().filter((item) => item.sk.startsWith('OPEN#'));
     expect(open().map((item) => [item['line'], item['after'] ?? new Set()])).toEqual([
@@ -158,7 +158,7 @@ describe('a tail (P1.5)', () => {
     expect((await bench.run(id)).outcome).toBe('complete');
   });
 
-  test('repeated late makes no item out of nothing: a removal is on condition that the item exists', async () => {
+  test('does not recreate items when repeated late', async () => {
     const { bench, id, work, line } = await queued();
     await work('a');
     await work('b');
@@ -166,14 +166,14 @@ describe('a tail (P1.5)', () => {
     expect(bench.memory.items().filter((item) => item.sk.startsWith('OPEN#'))).toEqual([]);
   });
 
-  test.each(['done', 'never'] as const)('queues a dependant although the answer to its removal was lost (%s)', async (effect) => {
+  test.each(['done', 'never'] as const)('survives a lost response (%s)', async (effect) => {
     const { bench, id, work } = await queued();
     bench.memory.faults.loseAnswer(written('RUN#', openKey(id, 1, 'applying', 'b').sk), effect);
     await work('a');
     expect(bench.queues.waiting().some((one) => one.queue === 'lines' && one.message.line === 'b')).toBe(true);
   });
 
-  test('of two lines that finish at the same instant queues what they both held', async () => {
+  test('queues a shared dependent when two lines finish at once', async () => {
     const { bench, id, work } = await queued([
       { id: 'a', things: { a: '1' } },
       { id: 'b', things: { b: '1' } },
@@ -187,7 +187,7 @@ describe('a tail (P1.5)', () => {
 });
 
 describe('no write starts that could end after the deadline (P1.2)', () => {
-  test('a provider write near the end of its claim hands the message back instead', async () => {
+  test('a provider write near the deadline is retried later', async () => {
     const { bench, id, work } = await queued();
     const slow = (call: { op: string; key?: { sk: string } }) => call.op === 'write' && call.key?.sk === 'LEDGER#a';
     bench.memory.faults.before(slow, () => bench.clock.advance(6_001));
@@ -201,7 +201,7 @@ describe('no write starts that could end after the deadline (P1.2)', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('an entry that was made is recorded all the same (R1.92)', async () => {
+  test('a completed create is still recorded (R1.92)', async () => {
     const { bench, work, line } = await queued();
     bench.provider.faults.before(
       (call) => call.method === 'POST',
@@ -213,7 +213,7 @@ describe('no write starts that could end after the deadline (P1.2)', () => {
 });
 
 describe('entering a phase (P2)', () => {
-  test('items come before the swap, and the swap before the queue', async () => {
+  test('writes items, then changes the phase, then queues lines', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', pair);
     const id = await bench.event('opened', 7, 'one');
@@ -225,7 +225,7 @@ describe('entering a phase (P2)', () => {
     expect(Math.max(...items)).toBeLessThan(swap);
   });
 
-  test('a prepare delivered again after the swap puts no item and resurrects nothing', async () => {
+  test('a redelivered prepare step recreates no items', async () => {
     const { bench, id, work } = await queued();
     await work('a');
     const open = bench.memory.items().filter((item) => item.sk.startsWith('OPEN#'));

@@ -15,11 +15,11 @@ function bench() {
   return { memory, writer, other, peek: () => memory.peek('P', 'S') };
 }
 
-describe('a conditional write knows itself by its writeId (P4)', () => {
+describe('a conditional write recognizes itself by its writeId (P4)', () => {
   test.each<[string, Effect]>([
     ['after its effect', 'done'],
     ['before its effect', 'never'],
-  ])('when its answer is lost %s', async (_when, effect) => {
+  ])('when its response is lost %s', async (_when, effect) => {
     const { memory, writer, peek } = bench();
     memory.faults.loseAnswer(written('P'), effect);
     const result = await write(writer, key, { put: { a: 1 } }, absent);
@@ -27,7 +27,7 @@ describe('a conditional write knows itself by its writeId (P4)', () => {
     expect(peek()).toMatchObject({ a: 1, writeId: result.won ? result.writeId : '' });
   });
 
-  test('when the first arrives late, between the reading and the second', async () => {
+  test('when the first attempt lands between the read and the retry', async () => {
     const { memory, writer, peek } = bench();
     memory.faults.loseAnswer(written('P'), 'late');
     let writes = 0;
@@ -40,7 +40,7 @@ describe('a conditional write knows itself by its writeId (P4)', () => {
     expect(peek()).toMatchObject({ a: 1 });
   });
 
-  test('when the first arrives after the second: it is refused and takes nothing back', async () => {
+  test('when the first attempt lands after the retry and is rejected', async () => {
     const { memory, writer, other, peek } = bench();
     memory.faults.loseAnswer(written('P'), 'late');
     expect(await write(writer, key, { put: { a: 1 } }, absent)).toMatchObject({ won: true });
@@ -50,13 +50,13 @@ describe('a conditional write knows itself by its writeId (P4)', () => {
   });
 });
 
-test('a write that lost against somebody else says what lies there', async () => {
+test('a failed condition returns the current item', async () => {
   const { writer, other } = bench();
   await write(other, key, { put: { from: 'other' } }, absent);
   expect(await write(writer, key, { put: { from: 'us' } }, absent)).toMatchObject({ won: false, found: { from: 'other' } });
 });
 
-test('a write whose answer was lost and that somebody overwrote meanwhile is not claimed as won by a compare-and-swap', async () => {
+test('a lost write that was then overwritten does not count as won', async () => {
   const { memory, writer, other, peek } = bench();
   await write(other, key, { put: { version: 'one', from: 'start' } }, absent);
   memory.faults.loseAnswer(written('P'));
@@ -69,7 +69,7 @@ test('a write whose answer was lost and that somebody overwrote meanwhile is not
   expect(peek()).toMatchObject({ from: 'other' });
 });
 
-test('a set change renews the writeId and leaves the version, by which a write of content still knows itself', async () => {
+test('a write is recognized by its version after a set update', async () => {
   const { memory, writer, other } = bench();
   await write(other, key, { put: { version: 'one' } }, absent);
   memory.faults.loseAnswer(written('P'));
@@ -82,7 +82,7 @@ test('a set change renews the writeId and leaves the version, by which a write o
   expect(memory.peek('P', 'S')?.['notes']).toEqual(new Set(['came in between']));
 });
 
-test.each<Effect>(['done', 'never'])('a delete whose answer is lost (%s) is done when nothing is left', async (effect) => {
+test.each<Effect>(['done', 'never'])('a delete with a lost response (%s) succeeds if the item is gone', async (effect) => {
   const { memory, writer, other, peek } = bench();
   await write(other, key, { put: { a: 1 } }, absent);
   memory.faults.loseAnswer(written('P'), effect);
@@ -90,19 +90,19 @@ test.each<Effect>(['done', 'never'])('a delete whose answer is lost (%s) is done
   expect(peek()).toBeUndefined();
 });
 
-test('two attempts without an answer are given up, and the caller cannot know', async () => {
+test('throws after two lost responses', async () => {
   const { memory, writer } = bench();
   memory.faults.loseAnswer(written('P'), 'never', 2);
   await expect(write(writer, key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
 });
 
-test('what the write replaced comes back with it, for whoever judges by what was there', async () => {
+test('returns the replaced item', async () => {
   const { writer, other } = bench();
   await write(other, key, { put: { a: 1 } }, absent);
   expect(await write(writer, key, { set: { a: 2 } }, present)).toMatchObject({ won: true, before: { a: 1 } });
 });
 
-test('an update under `present` makes no item out of nothing', async () => {
+test('an update with `present` does not create an item', async () => {
   const { writer, peek } = bench();
   expect(await write(writer, key, { drop: { after: ['x'] } }, present)).toMatchObject({ won: false, found: undefined });
   expect(peek()).toBeUndefined();

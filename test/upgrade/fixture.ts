@@ -1,11 +1,8 @@
 import { z } from 'zod';
 
-/**
- * What lies in table, bucket, queues and at the provider while a stack is updated: the bytes of one format, kept so that later
- * code is held to them. `record.ts` makes one; a file is never edited by hand.
- */
+/** A snapshot of table, bucket, queues and provider from an older version. Created by `record.ts`; never edit one by hand. */
 export const fixture = z.strictObject({
-  /** How it was made: commit of the code that wrote it, and the command. */
+  /** The commit and command that recorded the fixture. */
   made: z.strictObject({ commit: z.string(), by: z.string(), about: z.string() }),
   /** Epoch ms. */
   now: z.int(),
@@ -15,7 +12,7 @@ export const fixture = z.strictObject({
   objects: z.record(z.string(), z.array(z.string())),
   /** Bodies as SQS holds them. */
   messages: z.array(z.strictObject({ queue: z.enum(['control', 'lines']), body: z.string(), at: z.int() })),
-  /** What there is at the provider, in the order in which it was made. */
+  /** Provider resources in creation order. */
   things: z.array(z.strictObject({ id: z.string(), place: z.string(), name: z.string(), value: z.string(), createdAt: z.int(), busy: z.int() })),
   /** Executions of the state machine that have not ended. */
   executions: z.array(z.string()),

@@ -12,7 +12,7 @@ const line = { ...wake, round: 1, phase: 'applying', line: 'a' };
 const record = (messageId: string, body: object): SQSRecord =>
   ({ messageId, body: JSON.stringify(body), receiptHandle: 'h', attributes: { ApproximateReceiveCount: '1' }, eventSourceARN: 'arn:aws:sqs:::q' }) as SQSRecord;
 
-/** Which of these messages a queue gets back, and which were worked on. */
+/** Returns which messages were retried and which were processed. */
 async function handled(message: z.ZodType<object>, records: readonly SQSRecord[]) {
   const work = vi.fn(async (_world: object, _message: object) => undefined);
   const { world: open, log } = openWorkbench();
@@ -28,19 +28,19 @@ const queues = {
 } as const;
 
 describe('a message of a newer format', () => {
-  it.each(Object.entries(queues))('of the queue %s is handed back and not acknowledged, and holds nobody up', async (_name, [schema, known]) => {
+  it.each(Object.entries(queues))('in the %s queue is retried without blocking other messages', async (_name, [schema, known]) => {
     const answer = await handled(schema, [record('newer', { ...known, format: 99 }), record('known', known)]);
     expect(answer).toEqual({ back: ['newer'], worked: [known] });
   });
 
-  it('that only has a field more than this version knows is handed back too', async () => {
+  it('is retried even if it only has an extra field', async () => {
     const answer = await handled(controlMessage, [record('newer', { ...wake, urgency: 'high' })]);
     expect(answer).toEqual({ back: ['newer'], worked: [] });
   });
 });
 
 describe('an item of a newer format', () => {
-  it('is left as it is: its message comes back until newer code takes it', async () => {
+  it('is left unchanged, and its message is retried until newer code handles it', async () => {
     const bench = openWorkbench();
     const id = await bench.command({ commit: 'one' });
     const key = { pk: `RUN#${id}`, sk: 'META' };

@@ -11,7 +11,7 @@ import type { Queued } from '../support/ports/memory-queues.ts';
 import type { Workbench } from '../support/ports/workbench.ts';
 import { type Fixture, withoutSets } from './fixture.ts';
 
-/** Made, waiting for what made it; a secret; an output that comes with a deployment. */
+/** Covers a dependency, a secret and a deployment output. */
 const changes = [
   { id: 'made', things: { first: '1' } },
   { id: 'queued', things: { second: { from: 'made.id' } } },
@@ -21,7 +21,7 @@ const awaiting = [...changes, { id: 'deployed', things: { fourth: { from: 'made.
 const number = 7;
 const commit = 'one';
 
-/** Up to where each state's bytes are kept. */
+/** Each entry advances the system to the state to record. */
 const states: Readonly<Record<string, { readonly about: string; readonly changes: readonly object[]; play(bench: Workbench, code: Code): Promise<void> }>> = {
   intake: {
     about: 'a webhook is recorded and its message queued; nothing has read it',
@@ -69,10 +69,10 @@ const states: Readonly<Record<string, { readonly about: string; readonly changes
   },
 };
 
-/** What a person does to a question, in the words of the code that is recorded. */
+/** The old checkout's function for recording a decision. */
 type Code = { decide: typeof import('../../shared/store/approvals/decision.ts').recordDecision };
 
-/** Delivers in order until every message that lies there is one to be kept. */
+/** Delivers in order until only messages for the fixture remain. */
 async function deliverUntil(bench: Workbench, kept: (message: Queued) => boolean): Promise<void> {
   for (;;) {
     const ready = bench.queues.waiting().findIndex((message) => !kept(message));
@@ -88,7 +88,7 @@ const noDecisions: Code['decide'] = () => {
 async function recorded(checkout: string, state: string): Promise<Fixture> {
   const found = states[state];
   if (found === undefined) throw new Error(`there is no state ${state}: ${Object.keys(states).join(', ')}`);
-  const { openWorkbench } = (await import(join(resolve(checkout), 'test/ports/workbench.ts'))) as typeof import('../support/ports/workbench.ts');
+  const { openWorkbench } = (await import(join(resolve(checkout), 'test/ports/workbench.ts'))) as { openWorkbench(): Workbench };
   const bench = openWorkbench();
   bench.secrets.set('STRIPE_KEY', 'a secret value of the fixture');
   bench.pull(number, commit, found.changes);

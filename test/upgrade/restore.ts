@@ -8,14 +8,10 @@ import { type Fixture, fixture, withSets } from './fixture.ts';
 
 export const readFixture = (state: string): Fixture => fixture.parse(JSON.parse(readFileSync(join(import.meta.dirname, 'fixtures', `${state}.json`), 'utf8')));
 
-/** What a world that goes on with a fixture is opened with: ids of its own, and those of things as the provider of the fixture had them. */
+/** Harness options that avoid the fixture's write ids and reproduce its resource ids. */
 export const goesOn = { idPrefix: 'N', thingId: (count: number) => `id-${count}` } as const;
 
-/**
- * A stack of today's code on what another version left.
- *
- * @param options.machine whether the executions of the state machine have lived on, as in AWS, or ended with their process.
- */
+/** Runs the current code on a fixture. @param options.machine whether state machine executions survive the upgrade, as they do on AWS. */
 export async function restore(from: Fixture, { machine = true }: { readonly machine?: boolean } = {}): Promise<Workbench> {
   const bench = openWorkbench('embedded', goesOn);
   await plant(bench, from);
@@ -25,7 +21,7 @@ export async function restore(from: Fixture, { machine = true }: { readonly mach
   return bench;
 }
 
-/** Table, bucket and provider as they lay there, and the pull request; no message. @param bench opened with {@link goesOn}. */
+/** Loads everything except messages. The harness must use {@link fixtureOptions}. */
 export async function plant(bench: Workbench, from: Fixture): Promise<void> {
   bench.secrets.set('STRIPE_KEY', 'a secret value of the fixture');
   bench.pull(from.pull.number, from.pull.commit, from.pull.changes);
@@ -42,7 +38,7 @@ export async function plant(bench: Workbench, from: Fixture): Promise<void> {
   }
 }
 
-/** Messages as they lay there: they go through the schemas that the handlers read them with. */
+/** Queues the fixture's messages after parsing them with the handlers' schemas. */
 export function queueAgain(bench: Workbench, { messages }: Fixture): void {
   for (const { queue, body, at } of messages) {
     const message: unknown = JSON.parse(body);
@@ -51,7 +47,7 @@ export function queueAgain(bench: Workbench, { messages }: Fixture): void {
   }
 }
 
-/** The machine in memory counts its tokens: executions started again in their order wait with the tokens that the questions hold. */
+/** Tokens are sequential, so restarting executions in order reproduces the stored ones. */
 export async function liveOn(bench: Workbench, { executions, items }: Fixture): Promise<void> {
   for (const name of executions) {
     const run = items.find((item) => item['execution'] === name);

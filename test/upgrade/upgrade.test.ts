@@ -21,7 +21,7 @@ const onlyRun = (bench: Workbench): Run => runsOf(bench)[0] as Run;
 const chainOf = ({ bucket }: Workbench, environment = 'preview', scope = 'pr-7') =>
   verifyChain(bucket.objects, scopePath({ repository: repository.id, plan: 'main', environment, scope }));
 
-/** Whatever the old code left is as good as our own: nothing is written again, and all of it goes. */
+/** Checks that a new apply writes nothing and a destroy removes everything. */
 async function isOurs(bench: Workbench): Promise<void> {
   const before = bench.provider.writes.length;
   const again = await bench.release(7, 'two', readFixture('line').pull.changes);
@@ -32,8 +32,8 @@ async function isOurs(bench: Workbench): Promise<void> {
   expect(await chainOf(bench)).not.toHaveProperty('broken');
 }
 
-describe('what the previous format left', () => {
-  it('a queued line is finished: the run completes, its receipt stands, nothing is made twice (I3, I6, I8)', async () => {
+describe('state from the previous format', () => {
+  it('a queued line completes with a receipt and no duplicate resources (I3, I6, I8)', async () => {
     const bench = await restore(readFixture('line'));
     await bench.quiet();
     expect(onlyRun(bench)).toMatchObject({ phase: 'done', outcome: 'complete' });
@@ -69,7 +69,7 @@ describe('what the previous format left', () => {
     await isOurs(bench);
   });
 
-  it('a run that waits for a deployment goes on when it comes, and its receipt follows the old one (I6)', async () => {
+  it('a waiting run resumes on its deployment and extends the receipt chain (I6)', async () => {
     const bench = await restore(readFixture('waiting'));
     expect(onlyRun(bench)).toMatchObject({ phase: 'waiting', outcome: 'partial' });
     await bench.deployed('one', 'success');
@@ -91,8 +91,8 @@ async function answered(bench: Workbench, verdict: 'approve' | 'reject'): Promis
   return bench.run(run.id);
 }
 
-describe('a run parked by the format that was recorded', () => {
-  it('is approved by the digest it was asked under, and applied: one question, one apply (I7, I12)', async () => {
+describe('a pending approval from the previous format', () => {
+  it('is approved under its original digest and applied once (I7, I12)', async () => {
     const bench = await restore(readFixture('parked'));
     const { question } = onlyRun(bench);
     const done = await answered(bench, 'approve');
@@ -103,7 +103,7 @@ describe('a run parked by the format that was recorded', () => {
     expect(await chainOf(bench, 'production', 'main')).toMatchObject({ links: 1 });
   });
 
-  it('outlives the process of an embedded stack: its execution is started again', async () => {
+  it('restarts its execution after the local emulator restarts', async () => {
     const bench = await restore(readFixture('parked'), { machine: false });
     expect(await answered(bench, 'approve')).toMatchObject({ phase: 'done', outcome: 'complete', question: { q: 1 } });
     expect(bench.provider.writes).toHaveLength(3);
@@ -121,7 +121,7 @@ describe('a run parked by the format that was recorded', () => {
     expect(onlyRun(bench)).toMatchObject({ phase: 'done', outcome: 'expired' });
   });
 
-  it('whose line would do something else by now writes nothing for it (I7)', async () => {
+  it('does not apply a line whose changes are stale (I7)', async () => {
     const bench = await restore(readFixture('parked'));
     bench.provider.edit('first', 'by hand');
     await answered(bench, 'approve');
@@ -129,7 +129,7 @@ describe('a run parked by the format that was recorded', () => {
   });
 });
 
-it('a run that was approved and let go applies what was approved, and its receipt names who decided (I7)', async () => {
+it('an approved run applies its plan, and its receipt names the approver (I7)', async () => {
   const bench = await restore(readFixture('approved'));
   await bench.quiet();
   const run = onlyRun(bench);

@@ -35,14 +35,14 @@ async function interrupted(performed: boolean): Promise<Workbench> {
   return bench;
 }
 
-/** All is well once the sweep has found the run that died. */
+/** Sweeps, then checks consistency. */
 async function expectRest(bench: Workbench, strangers: readonly string[] = []): Promise<void> {
   await bench.sweep();
   await bench.sweep();
   expect(disagreements(bench, strangers)).toEqual([]);
 }
 
-test('an intent and its claim are written before the create leaves (R1.52)', async () => {
+test('the intent and claim are written before the create is sent (R1.52)', async () => {
   const bench = openWorkbench();
   let before: unknown[] = [];
   bench.provider.faults.before(posting, async () => {
@@ -55,7 +55,7 @@ test('an intent and its claim are written before the create leaves (R1.52)', asy
 });
 
 describe('an interrupted create', () => {
-  test('that the provider performed is found by what it foretold, and is ours (P4)', async () => {
+  test('that succeeded is recognized by its expected fingerprint (P4)', async () => {
     const bench = await interrupted(true);
     expect((await bench.release(7, 'two', lines)).outcome).toBe('complete');
     expect((await entries(bench))[0]).toMatchObject({ createdBy: 'lockkeeper', id: 'id-1' });
@@ -63,14 +63,14 @@ describe('an interrupted create', () => {
     await expectRest(bench);
   });
 
-  test('that the provider never saw is made by the next run', async () => {
+  test('that never arrived is repeated by the next run', async () => {
     const bench = await interrupted(false);
     expect((await bench.release(7, 'two', lines)).outcome).toBe('complete');
     expect(bench.provider.names()).toEqual(['x=1']);
     await expectRest(bench);
   });
 
-  test('in whose place somebody made another thing before it is not ours: refused, and left by a destroy (I5)', async () => {
+  test('does not claim or destroy an older resource with the same name (I5)', async () => {
     const bench = await interrupted(false);
     const start = bench.clock.now();
     bench.clock.set(start - 3_600_000);
@@ -83,7 +83,7 @@ describe('an interrupted create', () => {
     await expectRest(bench, ['x']);
   });
 
-  test('that was edited since is found by its time of creation, and is ours to change', async () => {
+  test('is recognized by its creation time after an outside change', async () => {
     const bench = await interrupted(true);
     bench.provider.edit('x', 'edited');
     expect((await bench.release(7, 'two', lines)).outcome).toBe('complete');
@@ -92,7 +92,7 @@ describe('an interrupted create', () => {
     expect(bench.provider.names()).toEqual([]);
   });
 
-  test.each([true, false])('of a line that the plan no longer has is looked for at settle (performed: %s)', async (performed) => {
+  test.each([true, false])('of a removed line is resolved during finalization (performed: %s)', async (performed) => {
     const bench = await interrupted(performed);
     const run = await bench.release(7, 'two', [{ id: 'other', things: { y: '1' } }]);
     expect(run.outcome).toBe('complete');
@@ -100,14 +100,14 @@ describe('an interrupted create', () => {
     await expectRest(bench);
   });
 
-  test.each([true, false])('is looked for first by a destroy, which leaves nothing (performed: %s) (I8, R1.70)', async (performed) => {
+  test.each([true, false])('is resolved and cleaned up by a destroy (performed: %s) (I8, R1.70)', async (performed) => {
     const bench = await interrupted(performed);
     expect((await bench.close(7, 'one')).outcome).toBe('complete');
     expect(bench.provider.names()).toEqual([]);
     await expectRest(bench);
   });
 
-  test('that cannot be looked for fails the destroy with INTENT_UNRESOLVED and stays for the next (R1.70)', async () => {
+  test('that cannot be looked up fails the destroy with INTENT_UNRESOLVED and is kept (R1.70)', async () => {
     const bench = await interrupted(true);
     bench.provider.faults.fail((call) => call.method === 'GET', unreachable, 2);
     const run = await bench.close(7, 'one');
@@ -153,7 +153,7 @@ test('an intent whose key came from another line’s output is found without tha
   expect(disagreements(bench)).toEqual([]);
 });
 
-test('a create that was plainly refused because the thing exists leaves neither intent nor claim (I5)', async () => {
+test('a create rejected as a duplicate leaves no intent or claim (I5)', async () => {
   const bench = openWorkbench();
   bench.provider.faults.before(posting, () => bench.provider.edit('x', 'theirs'));
   const run = await bench.release(7, 'one', lines);
@@ -163,7 +163,7 @@ test('a create that was plainly refused because the thing exists leaves neither 
   expect(bench.provider.names()).toEqual(['x=theirs']);
 });
 
-test('of two creates of which the second was refused, the first is taken back and the other stays (I2, I5)', async () => {
+test('when the second create conflicts, only the first is rolled back (I2, I5)', async () => {
   const bench = openWorkbench();
   bench.provider.faults.before(
     (call) => posting(call) && (call as { name?: string }).name === 'y',
@@ -179,7 +179,7 @@ test('of two creates of which the second was refused, the first is taken back an
   expect(disagreements(bench, ['y'])).toEqual([]);
 });
 
-test('a thing that the provider takes its time over is ours, also where the op foretells no hash: the intent keeps the time of its first attempt (I8, R1.52)', async () => {
+test('a slow create without a hash is recognized by the time of its first attempt (I8, R1.52)', async () => {
   const foretellsNothing = { ...things, diff: (...given: Parameters<typeof things.diff>) => things.diff(...given).map(({ hash: _hash, ...change }) => change) };
   const bench = openWorkbench('embedded', { registry: { ...exampleRegistry, find: () => foretellsNothing as Op } });
   const run = await bench.release(7, 'one', [{ id: 'a', things: { x: '1' }, busy: 2 }]);
@@ -189,7 +189,7 @@ test('a thing that the provider takes its time over is ours, also where the op f
   expect(bench.provider.names()).toEqual([]);
 });
 
-test('what one line would manage beyond an item’s room is refused before anything is sent', async () => {
+test('a line too large for its ledger item is refused before any write', async () => {
   const bench = openWorkbench();
   const many = Object.fromEntries(Array.from({ length: 900 }, (_, at) => [`${at}-${'x'.repeat(200)}`, '1']));
   const run = await bench.release(7, 'one', [{ id: 'a', things: many }]);
@@ -198,12 +198,12 @@ test('what one line would manage beyond an item’s room is refused before anyth
   expect(disagreements(bench)).toEqual([]);
 });
 
-test('a claim without entry, left by a line of the own scope that the plan has no more, keeps no other line from the thing (P4, I11)', async () => {
+test('an abandoned claim of a removed line does not block other lines (P4, I11)', async () => {
   const bench = openWorkbench();
   await bench.release(7, 'one', [{ id: 'old', things: { x: '1' } }]);
   const claim = bench.memory.items().find((item) => item.sk === 'CLAIM');
   await bench.close(7, 'one');
-  // A death between the entry's removal and the claim's.
+  // Simulate a crash between removing the entry and the claim.
   const { pk, sk, ...left } = claim as { pk: string; sk: string };
   await bench.memory.table.write({ pk, sk }, { put: left }, { is: 'always' });
   const run = await bench.release(7, 'two', [{ id: 'new', things: { x: '1' } }]);
@@ -211,7 +211,7 @@ test('a claim without entry, left by a line of the own scope that the plan has n
   expect(disagreements(bench)).toEqual([]);
 });
 
-test('a thing that the provider was still making when its run lost the lease is the next run’s, which changes it or takes it back (P4, I8)', async () => {
+test('the next run inherits a resource that was still provisioning when the lease was lost (P4, I8)', async () => {
   const bench = openWorkbench();
   bench.pull(7, 'one', [{ id: 'a', things: { x: '1' }, busy: 4 }]);
   await bench.event('opened', 7, 'one');

@@ -16,7 +16,7 @@ test('an effect whose name carries a secret is not stored, however JSON spells i
   expect(withoutSecretNames({ redactor }, [effect('thing:say "hello"-x'), effect('thing:x')])).toEqual([effect('thing:x')]);
 });
 
-test.each(['example', 'here', 'value'])('a secret that reads `%s` takes no effect away', (secret) => {
+test.each(['example', 'here', 'value'])('a secret equal to `%s` does not drop effects', (secret) => {
   const redactor = createRedactor();
   redactor.register(secret, 'env://WORD');
   expect(withoutSecretNames({ redactor }, [effect('thing:x')])).toEqual([effect('thing:x')]);

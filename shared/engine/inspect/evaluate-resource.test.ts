@@ -121,18 +121,18 @@ describe('the verdict on one resource', () => {
   });
 });
 
-describe('our mark on what an intent points at (P4)', () => {
-  test('is a state that the intent foretold, whatever the age', () => {
+describe('an intent matches a resource (P4)', () => {
+  test('with the expected fingerprint, regardless of age', () => {
     expect(matchesIntent(intent(), live('wanted', { createdAt: 0 }), of('wanted'))).toBe(true);
   });
 
-  test('or a creation that is not older than the intent, to the second as providers tell it', () => {
+  test('created no earlier than the intent, in whole seconds', () => {
     const second = Math.floor(born / 1_000) * 1_000;
     expect(matchesIntent(intent(), live('x', { createdAt: second }), of('x'))).toBe(true);
     expect(matchesIntent(intent(), live('x', { createdAt: second - 1 }), of('x'))).toBe(false);
   });
 
-  test('and never a fingerprint under another key', () => {
+  test('but not by a fingerprint made with another key', () => {
     expect(matchesIntent(intent({ foretells: { key: 'older', mac: of('wanted').mac } }), live('wanted'), of('wanted'))).toBe(false);
   });
 });

@@ -20,7 +20,7 @@ const entryOf = async (line: string, at = 0) => (await readLedgerLine(bench.memo
 const value = (name: string) => bench.provider.find(name)?.value;
 const release = (commit: string, lines: readonly object[] = [producer, dependent]) => bench.release(7, commit, lines);
 
-/** A person's run of the same scope, with options. */
+/** Starts a CLI run in the same scope. */
 async function commanded(commit: string, lines: readonly object[], options: Partial<Run['options']>, intent: 'plan' | 'apply' = 'apply'): Promise<Run> {
   bench.pull(7, commit, lines);
   const id = await bench.command({ commit, intent, scope: 'pr-7', options: { busy: 'fail', ...options } });
@@ -29,8 +29,8 @@ async function commanded(commit: string, lines: readonly object[], options: Part
 }
 const lineOf = async (run: Run, id: string) => (await bench.report(run.id)).lines.find((line) => line.id === id);
 
-describe('an output that is given once', () => {
-  it('is written when it is given, and kept from then on; both sides keep fingerprints alone (R1.80, R1.81, I3)', async () => {
+describe('a once-only output', () => {
+  it('is written once and then tracked only by fingerprints (R1.80, R1.81, I3)', async () => {
     expect((await release('one')).outcome).toBe('complete');
     expect([value('y'), value('z')]).toEqual(['told-once-of-id-1', 'told-once-of-id-1 of 1']);
     expect(await entryOf('p')).toMatchObject({ onceFingerprints: { once: { mac: expect.any(String) } } });
@@ -44,7 +44,7 @@ describe('an output that is given once', () => {
   });
 
   it.each<[string, string, (b: Workbench) => void, readonly object[]]>([
-    ['was edited outside', 'was edited outside', (b) => void b.provider.edit('y', 'by hand'), [producer, dependent]],
+    ['was changed outside Lockkeeper', 'was changed outside Lockkeeper', (b) => void b.provider.edit('y', 'by hand'), [producer, dependent]],
     ['is gone', 'would be created', (b) => b.provider.remove('y'), [producer, dependent]],
     ['would get one thing more', 'would be created', () => undefined, [producer, { ...dependent, things: { ...dependent.things, w: '1' } }]],
     ['is a new line', 'would be created', () => undefined, [producer, dependent, { id: 'e', things: { v: { from: 'p.once' } } }]],
@@ -54,7 +54,7 @@ describe('an output that is given once', () => {
       () => undefined,
       [producer, { id: 'd', things: { y: { from: 'p.once' }, z: '${lines.p.once} or ${lines.p.value}' } }],
     ],
-  ])('is not to be had again for a line that %s, not even by reconciling; a plan says so (OUTPUT_UNAVAILABLE, R1.81)', async (_what, why, happens, lines) => {
+  ])('is unavailable to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE, R1.81)', async (_what, why, happens, lines) => {
     await release('one');
     happens(bench);
     const before = bench.provider.names();
@@ -70,13 +70,13 @@ describe('an output that is given once', () => {
     expect(bench.provider.names()).toEqual(before);
   });
 
-  it('is not to be had from what was there before', async () => {
+  it('is unavailable from an adopted resource', async () => {
     bench.provider.edit('x', '1');
     const run = await release('one');
     expect(await lineOf(run, 'd')).toMatchObject({ status: 'blocked', problem: { code: 'OUTPUT_UNAVAILABLE' } });
   });
 
-  it('stays sealed for a line that waits for a deployment as well', async () => {
+  it('stays encrypted for a line that also waits for a deployment', async () => {
     const waits = { id: 'd', things: { y: '${lines.p.once}@${lines.p.url}' } };
     const run = await release('one', [producer, waits]);
     expect(run.phase).toBe('waiting');
@@ -88,7 +88,7 @@ describe('an output that is given once', () => {
   });
 });
 
-it('is there for what was approved, also when a line of that run waited for a deployment first (I1)', async () => {
+it('survives an approved run waiting for a deployment (I1)', async () => {
   const waits = { id: 'd', things: { y: '${lines.p.once}@${lines.p.url}' } };
   const waiting = await approvedRun(bench, 'one', [producer, waits], { scope: 'pr-7' });
   expect(waiting.phase).toBe('waiting');
@@ -97,7 +97,7 @@ it('is there for what was approved, also when a line of that run waited for a de
   expect(stillSealed(bench.memory.items())).toEqual([]);
 });
 
-it('does not stay sealed in a run that another one takes the place of while it waits (I1)', async () => {
+it('is discarded when its waiting run is superseded (I1)', async () => {
   const waits = { id: 'd', things: { y: '${lines.p.once}@${lines.p.url}' } };
   const run = await release('one', [producer, waits]);
   expect(stillSealed(bench.memory.items())).toHaveLength(1);
@@ -109,7 +109,7 @@ it('does not stay sealed in a run that another one takes the place of while it w
 describe('a line that is recreated', () => {
   const option = { recreate: ['p'] };
 
-  it('is deleted and made anew, and its new value flows; a plan shows it, and it is no drift (R1.81)', async () => {
+  it('is replaced, passes on its new value and reports no drift (R1.81)', async () => {
     await release('one');
     const planned = await commanded('two', [producer, dependent], option, 'plan');
     expect(planned.outcome).toBe('complete');
@@ -124,7 +124,7 @@ describe('a line that is recreated', () => {
     expect(await bench.statuses((await release('four')).id)).toEqual({ p: 'unchanged', d: 'unchanged' });
   });
 
-  it('is not made anew once more by a retry, which nobody has said that of', async () => {
+  it('is not recreated again by a retry', async () => {
     await release('one');
     const run = await commanded('two', [producer, dependent], option);
     const id = await retryRun(bench.world(), run);
@@ -133,7 +133,7 @@ describe('a line that is recreated', () => {
     expect(bench.provider.find('x')?.id).toBe('id-4');
   });
 
-  it('stays when the run fails later, and goes with the scope', async () => {
+  it('survives a rollback and is destroyed with its scope', async () => {
     await release('one');
     bench.provider.faults.fail((call) => call.method === 'PATCH', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'the test refuses it' }));
     const run = await commanded('two', [producer, dependent], option);
@@ -165,29 +165,26 @@ describe('a line that is recreated', () => {
     expect(bench.provider.find('x')?.id).toBe('id-1');
   });
 
-  it.each(['after', 'lost'] as const)(
-    'goes on wherever a call dies or is lost (%s): one thing is there, and what is lost is made anew once more',
-    async (fate) => {
-      for (let at = 0; ; at += 1) {
-        bench = openWorkbench();
-        await release('one');
-        bench.fates.plan(at, fate, (name) => name === 'provider.send' || name === 'table.write');
-        const run = await commanded('two', [producer, dependent], option);
-        if (bench.fates.met() === undefined) break;
-        await bench.sweep();
-        const now = await bench.run(run.id);
-        const told = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await bench.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
-        if (now.outcome !== 'complete') {
-          const third = await commanded('three', [producer, dependent], option);
-          expect(third.outcome, `${told}; ${JSON.stringify(third.problem ?? (await bench.report(third.id)).lines)}`).toBe('complete');
-        }
-        expect(bench.provider.find('x')?.id, told).not.toBe('id-1');
-        expect(value('y'), told).toBe(`told-once-of-${bench.provider.find('x')?.id}`);
-        expect(bench.provider.names(), told).toHaveLength(3);
-        expect(await bench.statuses((await release('four')).id), told).toEqual({ p: 'unchanged', d: 'unchanged' });
+  it.each(['after', 'lost'] as const)('ends with exactly one resource after a fault at any call (%s)', async (fate) => {
+    for (let at = 0; ; at += 1) {
+      bench = openWorkbench();
+      await release('one');
+      bench.fates.plan(at, fate, (name) => name === 'provider.send' || name === 'table.write');
+      const run = await commanded('two', [producer, dependent], option);
+      if (bench.fates.met() === undefined) break;
+      await bench.sweep();
+      const now = await bench.run(run.id);
+      const told = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await bench.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
+      if (now.outcome !== 'complete') {
+        const third = await commanded('three', [producer, dependent], option);
+        expect(third.outcome, `${told}; ${JSON.stringify(third.problem ?? (await bench.report(third.id)).lines)}`).toBe('complete');
       }
-    },
-  );
+      expect(bench.provider.find('x')?.id, told).not.toBe('id-1');
+      expect(value('y'), told).toBe(`told-once-of-${bench.provider.find('x')?.id}`);
+      expect(bench.provider.names(), told).toHaveLength(3);
+      expect(await bench.statuses((await release('four')).id), told).toEqual({ p: 'unchanged', d: 'unchanged' });
+    }
+  });
 });
 
 describe('a recreated line in a protected environment', () => {
@@ -204,7 +201,7 @@ describe('a recreated line in a protected environment', () => {
     return bench.run(id);
   };
 
-  it('is asked about as a replacement of what is there, and its dependents as what waits for it; one question (P7, R1.81)', async () => {
+  it('needs one approval for the replacement and its dependents (P7, R1.81)', async () => {
     await approvedRun(bench, 'zero', [producer, dependent]);
     const run = await asked();
     expect(plannedIn(bench, run).lines).toMatchObject([
@@ -224,7 +221,7 @@ describe('a recreated line in a protected environment', () => {
     expect(value('y')).toBe('told-once-of-id-4');
   });
 
-  it('is not deleted under a decision about something else: what was edited meanwhile is asked about again (I7)', async () => {
+  it('needs a new approval if the resource changed in the meantime (I7)', async () => {
     await approvedRun(bench, 'zero', [producer, dependent]);
     const run = await asked();
     bench.provider.edit('x', 'by hand');
@@ -232,7 +229,7 @@ describe('a recreated line in a protected environment', () => {
     expect(bench.provider.find('x')?.id).toBe('id-1');
   });
 
-  it.each([1, 2, 3, 4, 5, 6, 7])('that dies at request or write %i after the decision goes on under it', async (at) => {
+  it.each([1, 2, 3, 4, 5, 6, 7])('keeps its approval after a crash at write %i', async (at) => {
     await approvedRun(bench, 'zero', [producer, dependent]);
     const run = await asked();
     bench.fates.plan(at, 'after', (name) => name === 'provider.send');

@@ -46,7 +46,7 @@ function openBench() {
   return { bench, state };
 }
 
-/** Delivers every line's message that lies ready, each once: what other workers would do in this moment. */
+/** Delivers each due line message once, as concurrent workers would. */
 async function otherWorkers(bench: Workbench): Promise<void> {
   const ready = bench.queues.waiting().filter((one) => one.queue === 'lines' && one.at <= bench.clock.now()).length;
   for (let count = 0; count < ready; count += 1) {
@@ -57,8 +57,8 @@ async function otherWorkers(bench: Workbench): Promise<void> {
 
 const locks = (bench: Workbench) => bench.memory.items().filter(({ pk }) => pk.startsWith('PARENT#'));
 
-describe('an object whose parts several lines write (P3, R1.54)', () => {
-  test('two lines of one run lose nothing of each other: the second comes back later, and nothing fails (R1.95)', async () => {
+describe('a parent object shared by several lines (P3, R1.54)', () => {
+  test('keeps the writes of two lines in one run (R1.95)', async () => {
     const { bench, state } = openBench();
     state.before = () => otherWorkers(bench);
     const run = await bench.release(1, 'abc', [item('a', 'https://a.example'), item('b', 'https://b.example')], { providers });
@@ -67,7 +67,7 @@ describe('an object whose parts several lines write (P3, R1.54)', () => {
     expect(state.writes).toBe(2);
   });
 
-  test('nor do two scopes, whichever environment they are of (R1.84, R1.94)', async () => {
+  test('keeps the writes of two scopes in any environments (R1.84, R1.94)', async () => {
     const { bench, state } = openBench();
     bench.pull(1, 'one', [item('a', 'https://one.example')], { providers });
     bench.pull(2, 'two', [item('a', 'https://two.example')], { providers });
@@ -80,7 +80,7 @@ describe('an object whose parts several lines write (P3, R1.54)', () => {
     expect(state.origins).toEqual(['https://theirs.example', 'https://two.example']);
   });
 
-  test('a destroy takes the lock that the entry records, though there is no plan, and waits for another line’s write', async () => {
+  test('is locked by a destroy, using the parent recorded in the entry', async () => {
     const { bench, state } = openBench();
     await bench.release(1, 'one', [item('a', 'https://one.example')], { providers });
     bench.pull(2, 'two', [item('a', 'https://two.example')], { providers });
@@ -104,7 +104,7 @@ describe('an object whose parts several lines write (P3, R1.54)', () => {
     expect(ofLocks()).toBe(2);
   });
 
-  test('a lock that a death left runs out, and the line goes on', async () => {
+  test('is writable again when the lock of a crashed worker expires', async () => {
     const { bench, state } = openBench();
     bench.fates.plan(0, 'before', (call) => call === 'provider.send' && locks(bench).some((lock) => lock['released'] !== true));
     const run = await bench.release(1, 'abc', [item('a', 'https://a.example')], { providers });
@@ -151,20 +151,20 @@ describe('the lock', () => {
   }
   const [one, two] = [lockHolder('run', 'a', 1), lockHolder('run', 'b', 1)];
 
-  test('is one attempt’s: the run’s other lines and the line’s next attempt wait for it', async () => {
+  test('belongs to one attempt and blocks other lines and attempts', async () => {
     const { world, clock } = table();
     await takeParentLock(world, 'h', one, clock.now() + 1000);
     for (const other of [two, lockHolder('run', 'a', 2)])
       await expect(takeParentLock(world, 'h', other, clock.now() + 1000)).rejects.toBeInstanceOf(ParentBusy);
   });
 
-  test('goes to one of two that ask at the same instant', async () => {
+  test('has one winner in a race', async () => {
     const { world, clock } = table();
     const asked = await Promise.allSettled([one, two].map((holder) => takeParentLock(world, 'h', holder, clock.now() + 1000)));
     expect(asked.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   });
 
-  test('outlives its holder’s claim by two skews, so that no clock is 30 s too early', async () => {
+  test("lasts two clock skews longer than its holder's claim", async () => {
     const { world, clock } = table(30_000);
     const until = clock.now() + 1000;
     await takeParentLock(world, 'h', one, until);
@@ -174,7 +174,7 @@ describe('the lock', () => {
     expect(await takeParentLock(world, 'h', two, clock.now() + 1000)).toMatchObject({ holder: two, fence: 2 });
   });
 
-  test.each(['done', 'never', 'late'] as const)('is taken though the answer was lost (the write: %s)', async (effect) => {
+  test.each(['done', 'never', 'late'] as const)('survives a lost response (%s)', async (effect) => {
     const { world, clock, memory } = table();
     memory.faults.loseAnswer(written('PARENT#h', 'LEASE'), effect);
     expect(await takeParentLock(world, 'h', one, clock.now() + 1000)).toMatchObject({ holder: one, fence: 1 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { batchesOf, type RedeployNode } from './batches.ts';
 
-/** `a: x` writes group x; `-> b` needs b; `=> b` needs what the deployment of b's group gives. */
+/** `a: x` writes group x; `-> b` needs b; `=> b` needs b's deployment outputs. */
 function plan(...lines: string[]): RedeployNode[] {
   return lines.map((text) => {
     const [head = '', ...rest] = text.split(/ (?=[-=]>)/);
@@ -13,20 +13,20 @@ function plan(...lines: string[]): RedeployNode[] {
 const shown = (lines: readonly RedeployNode[]) => batchesOf(lines).map((batch) => batch.lines.join('+'));
 
 describe('batches of redeploys (P8)', () => {
-  it('take every writer of a group together, and keep groups apart', () => {
+  it('combine the writers of each group', () => {
     expect(shown(plan('a: x', 'b: x -> c', 'c', 'd: y'))).toEqual(['a+b', 'd']);
   });
 
-  it('put a writer that needs what its own group is deployed with into a later batch, over any number of lines', () => {
+  it("defer a writer that depends, even indirectly, on its own group's deployment", () => {
     expect(shown(plan('a: x', 'c => a', 'b: x -> c', 'd: x'))).toEqual(['a+d', 'b']);
     expect(batchesOf(plan('a: x', 'b: x => a'))[1]?.after).toEqual(['b', 'redeploy:1']);
   });
 
-  it('wait for a writer that stands on another group’s deployment alone', () => {
+  it("wait for a writer that depends only on another group's deployment", () => {
     expect(shown(plan('a: x', 'b: y', 'c: x => b', 'd => a'))).toEqual(['b', 'a+c']);
   });
 
-  it('never wait for each other in a circle', () => {
+  it('never form a cycle', () => {
     const lines = plan('a1: a', 'b1: b', 'a2: a => b1', 'b2: b => a1');
     expect(shown(lines).join(' ').split(/[ +]/).sort()).toEqual(['a1', 'a2', 'b1', 'b2']);
     expect(hasCircle(lines)).toBe(false);

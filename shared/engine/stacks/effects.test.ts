@@ -14,8 +14,8 @@ const told = ['create', 'update', 'delete', 'forget', 'delete,create', 'create,d
 const lists = [...told, 'import', ...told.slice(1).map((one) => `import,${one}`), 'read,delete', 'delete,read', 'import,delete'];
 const everyList = [...new Set(lists.filter((one) => one !== 'import,none'))].map((one) => [one.split(',') as StackAction[]] as const);
 
-describe('what is asked about says all of what is done', () => {
-  test.each(everyList)('%j comes back from its effect as it was planned (R4.9)', (actions) => {
+describe('stack effects describe the whole change', () => {
+  test.each(everyList)('%j survives a round trip through its effect (R4.9)', (actions) => {
     for (const previous of [undefined, 'thing.old']) {
       if (actions[0] === 'none' && previous === undefined) continue;
       const plan = planOf(actions, previous);
@@ -24,18 +24,15 @@ describe('what is asked about says all of what is done', () => {
     }
   });
 
-  test('an old resource that is only forgotten is not one that is deleted', () => {
+  test('forget and delete are distinct', () => {
     const [approved, fresh] = [planOf(['create', 'forget']), planOf(['create', 'delete'])];
     const back = approvedChanges(identity.key, stackEffects(identity, approved).effects);
     expect(compareChanges(back, fresh.changes).actions).toEqual(['thing.a']);
   });
 
-  test.each([[['read', 'delete']], [['import', 'delete']], [['delete', 'import']]] as const)(
-    'a deletion is shown and asked about, whatever takes the place of what goes: %j',
-    (actions) => {
-      const plan = planOf(actions);
-      expect(stackEffects(identity, plan).effects).toContainEqual(expect.objectContaining({ action: 'replace', does: actions }));
-      expect(stackChanges(identity.key, plan)).toMatchObject([{ replaces: true }]);
-    },
-  );
+  test.each([[['read', 'delete']], [['import', 'delete']], [['delete', 'import']]] as const)('a replacement never hides its deletion: %j', (actions) => {
+    const plan = planOf(actions);
+    expect(stackEffects(identity, plan).effects).toContainEqual(expect.objectContaining({ action: 'replace', does: actions }));
+    expect(stackChanges(identity.key, plan)).toMatchObject([{ replaces: true }]);
+  });
 });

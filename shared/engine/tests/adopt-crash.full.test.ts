@@ -8,7 +8,7 @@ import { runIdOf } from '../../store/runs/create-run.ts';
 const lines = [{ id: 'a', things: { x: 'ours' } }];
 const first = 'the first value';
 
-/** A thing that somebody made, and the run of a person's word that line `a` may take it over. */
+/** Creates a resource by hand and runs `adopt` for line `a`. */
 async function lifted(bench: Workbench): Promise<void> {
   bench.provider.edit('x', first);
   bench.pull(7, 'one', lines);
@@ -29,7 +29,7 @@ const entry = async (bench: Workbench) => (await readLedgerLine(bench.memory.tab
 const isOpen = (bench: Workbench) => bench.memory.items().some((item) => item['item'] === 'run' && item['phase'] !== 'done');
 
 sweepFaults('a resource that is taken over, wherever one fault falls (P4, Overwrite)', {
-  'keeps its first value, and gets it back': [
+  'captures and restores its original value': [
     async (bench) => {
       await lifted(bench);
       for (let times = 0; times < 4 && isOpen(bench); times += 1) await bench.sweep();

@@ -11,7 +11,7 @@ import { runIdOf } from '../../store/runs/create-run.ts';
 const lines = (value = 'ours') => [{ id: 'a', things: { x: value } }];
 const first = 'the first value';
 
-/** A thing that somebody made, and the run of a person's word that line `a` may take it over. */
+/** Creates a resource by hand and runs `adopt` for line `a`. */
 async function lifted(bench: Workbench, found = first, at = new Date(bench.clock.now()).toISOString()): Promise<Run> {
   bench.provider.edit('x', found);
   bench.pull(7, 'one', lines());
@@ -34,7 +34,6 @@ const everything = (bench: Workbench) =>
     [...bench.code.checks],
   ]);
 
-/** A gated run, answered. */
 async function approve(bench: Workbench, run: Run): Promise<Run> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
   await recordDecision(
@@ -54,8 +53,8 @@ async function production(bench: Workbench, value = 'ours'): Promise<Run> {
   return bench.run(id);
 }
 
-describe('a resource that exists and nobody has claimed', () => {
-  test('is not written over where nobody is asked, and the ways on are said', async () => {
+describe('an existing unmanaged resource', () => {
+  test('is not overwritten without approval, and the error lists the options', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', first);
     const run = await bench.release(7, 'one', lines());
@@ -65,14 +64,14 @@ describe('a resource that exists and nobody has claimed', () => {
     expect(bench.provider.names()).toEqual([`x=${first}`]);
   });
 
-  test('says so before anything is lost when what it holds cannot be read', async () => {
+  test('gets a warning if its value cannot be restored', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', 'hidden');
     const run = await bench.release(7, 'one', lines());
-    expect((await bench.report(run.id)).lines[0]?.problem?.message).toContain('nothing can put it back');
+    expect((await bench.report(run.id)).lines[0]?.problem?.message).toContain('cannot be restored once overwritten');
   });
 
-  test('is taken over by a line that a person lifted the refusal for, once', async () => {
+  test('is adopted once with an override', async () => {
     const bench = openWorkbench();
     const run = await lifted(bench);
     expect(run.outcome).toBe('complete');
@@ -83,33 +82,33 @@ describe('a resource that exists and nobody has claimed', () => {
     expect((await bench.report(next.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'ADOPT_REQUIRED' } });
   });
 
-  test('is not taken over by a run that comes to the line a day after its lift was said', async () => {
+  test('is not adopted with a day-old override', async () => {
     const bench = openWorkbench();
     const late = await lifted(bench, first, new Date(bench.clock.now() - 24 * 3_600_000).toISOString());
     expect((await bench.report(late.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'ADOPT_REQUIRED' } });
     expect(bench.provider.names()).toEqual([`x=${first}`]);
   });
 
-  test('gets its first value back from a destroy, however often it was updated since (R1.69) [MUT-20]', async () => {
+  test('gets its original value back on destroy, even after several updates (R1.69) [MUT-20]', async () => {
     const bench = openWorkbench();
     await lifted(bench);
     await bench.release(7, 'two', lines('ours again'));
     expect(bench.provider.names()).toEqual(['x=ours again']);
     const run = await bench.close(7, 'two');
     expect(bench.provider.names()).toEqual([`x=${first}`]);
-    expect(await bench.report(run.id)).toMatchObject({ status: 'complete', managed: 0, kept: ['thing x (its first value is back)'] });
+    expect(await bench.report(run.id)).toMatchObject({ status: 'complete', managed: 0, kept: ['thing x (original value restored)'] });
   });
 
-  test('and keeps what somebody made of it since, which is named [MUT-21]', async () => {
+  test('keeps and reports a later outside change on destroy [MUT-21]', async () => {
     const bench = openWorkbench();
     await lifted(bench);
     bench.provider.edit('x', 'by hand');
     const run = await bench.close(7, 'one');
     expect(bench.provider.names()).toEqual(['x=by hand']);
-    expect((await bench.report(run.id)).kept).toEqual(['thing x (edited outside, left as it is)']);
+    expect((await bench.report(run.id)).kept).toEqual(['thing x (changed outside Lockkeeper, left unchanged)']);
   });
 
-  test('that was made again outside is somebody’s, even with our value in it', async () => {
+  test('is left alone if recreated outside Lockkeeper, even with our value', async () => {
     const bench = openWorkbench();
     await lifted(bench);
     bench.provider.remove('x');
@@ -118,15 +117,15 @@ describe('a resource that exists and nobody has claimed', () => {
     expect(bench.provider.names()).toEqual(['x=ours']);
   });
 
-  test('with a value that nobody can read stays as it was written, and that is said', async () => {
+  test('keeps our value, with a note, if the original was unreadable', async () => {
     const bench = openWorkbench();
     await lifted(bench, 'hidden');
     const run = await bench.close(7, 'one');
     expect(bench.provider.names()).toEqual(['x=ours']);
-    expect((await bench.report(run.id)).kept).toEqual(['thing x (its first value could not be read, so what was written stays)']);
+    expect((await bench.report(run.id)).kept).toEqual(['thing x (original value could not be read, left unchanged)']);
   });
 
-  test('that was adopted as it was is captured when it is first written over', async () => {
+  test('adopted unchanged is captured at its first overwrite', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', first);
     await bench.release(7, 'one', [{ id: 'a', things: { x: { keep: true } } }]);
@@ -138,7 +137,7 @@ describe('a resource that exists and nobody has claimed', () => {
     expect(bench.provider.names()).toEqual([`x=${first}`]);
   });
 
-  test('that no line wants any more waits as an orphan for its first value', async () => {
+  test('keeps its original value on record as an orphan', async () => {
     const bench = openWorkbench();
     await lifted(bench);
     await bench.release(7, 'two', []);
@@ -147,7 +146,7 @@ describe('a resource that exists and nobody has claimed', () => {
     expect(bench.provider.names()).toEqual([`x=${first}`]);
   });
 
-  test('that was made again outside and reconciled is somebody’s: a destroy puts their value back (R0.12)', async () => {
+  test('recreated outside and reconciled gets the outside value back on destroy (R0.12)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines());
     bench.provider.remove('x');
@@ -161,8 +160,8 @@ describe('a resource that exists and nobody has claimed', () => {
   });
 });
 
-describe('a resource that is taken over', () => {
-  test('shows its first value nowhere: it lies sealed in ledger and receipt, and nowhere in clear (I1) [SEC-31]', async () => {
+describe('an adopted resource', () => {
+  test('has its original value stored only in encrypted form (I1) [SEC-31]', async () => {
     const bench = openWorkbench();
     const run = await lifted(bench);
     expect((await entry(bench))?.original?.sealed).toMatch(/^lk1\./);
@@ -179,8 +178,8 @@ describe('a resource that is taken over', () => {
   });
 });
 
-describe('where people are asked', () => {
-  test('a plan says adopt, shows the change, and asks; approved, it is taken over', async () => {
+describe('adoption in a protected environment', () => {
+  test('is shown in the plan and happens after approval', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', first);
     const run = await production(bench);
@@ -191,17 +190,17 @@ describe('where people are asked', () => {
     expect(bench.provider.names()).toEqual(['x=ours']);
   });
 
-  test('a plan alone foretells it the same way (R1.36)', async () => {
+  test('is also shown by a plan-only run (R1.36)', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', 'hidden');
     bench.pull(7, 'one', lines());
     const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main', intent: 'plan' });
     await bench.quiet();
     const [line] = (await bench.report(id)).lines;
-    expect(line).toMatchObject({ status: 'adopt', notes: { adopts: expect.stringContaining('nothing can put it back') } });
+    expect(line).toMatchObject({ status: 'adopt', notes: { adopts: expect.stringContaining('cannot be restored once overwritten') } });
   });
 
-  test('a value that is another one by the time it is written is not what was approved (I7)', async () => {
+  test('stops if the value changes after approval (I7)', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', first);
     const run = await production(bench);

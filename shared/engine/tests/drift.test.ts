@@ -14,7 +14,7 @@ async function command(bench: Workbench, commit: string, more: object = {}) {
 }
 const entry = async (bench: Workbench, line = 'a') => (await readLedgerLine(bench.memory.table, scopeOf(7), line))?.entries[0];
 
-describe('a resource that was edited outside', () => {
+describe('a resource changed outside Lockkeeper', () => {
   test('is refused with DRIFT_CHANGED and left as it is (R0.4)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines());
@@ -27,7 +27,7 @@ describe('a resource that was edited outside', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('is foretold by a plan (R0.8)', async () => {
+  test('is reported by a plan (R0.8)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines());
     bench.provider.edit('x', 'by hand');
@@ -35,7 +35,7 @@ describe('a resource that was edited outside', () => {
     expect((await bench.report(run.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'DRIFT_CHANGED' } });
   });
 
-  test('is put back by --reconcile, and the line says so (R0.10, R0.11)', async () => {
+  test('is overwritten by --reconcile, with a note (R0.10, R0.11)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines());
     bench.provider.edit('x', 'by hand');
@@ -45,7 +45,7 @@ describe('a resource that was edited outside', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  test('to what the plan wants is accepted without a word (R0.7)', async () => {
+  test('is accepted silently if it now matches the plan (R0.7)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines());
     bench.provider.edit('x', '2');
@@ -58,8 +58,8 @@ describe('a resource that was edited outside', () => {
   });
 });
 
-describe('a resource that was deleted and made again outside', () => {
-  test('is another thing of the same name: refused (R1.78)', async () => {
+describe('a resource recreated outside Lockkeeper', () => {
+  test('is refused (R1.78)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines());
     bench.provider.remove('x');
@@ -69,7 +69,7 @@ describe('a resource that was deleted and made again outside', () => {
     expect(run.outcome).toBe('failed');
   });
 
-  test('is adopted when it is reconciled, so that a destroy leaves it, as it was found (R0.12, R1.69)', async () => {
+  test('is adopted by a reconcile, so a destroy restores it (R0.12, R1.69)', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines());
     bench.provider.remove('x');
@@ -94,8 +94,8 @@ describe('a resource that is gone', () => {
   });
 });
 
-describe('a resource no ledger knows', () => {
-  test('is adopted as it is when it is what the plan wants (R1.77)', async () => {
+describe('an unmanaged resource', () => {
+  test('is adopted if it matches the plan (R1.77)', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', '1');
     const run = await bench.release(7, 'one', lines());

@@ -9,10 +9,10 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
 const line = (value: string) => [{ id: 'a', things: { x: value } }];
 const entry = async (bench: Workbench) => (await readLedgerLine(bench.memory.table, scopeOf(7), 'a'))?.entries[0];
-/** A death that the next delivery of the same message follows. */
+/** A crash followed by a redelivery. */
 const died = (what: string) => new RetryLater(`died before it ${what}`, 1);
 
-/** The example op with what it shows of its things changed. */
+/** The example op with its live resources transformed. */
 const showing = (seen: (resource: LiveResource) => LiveResource, more: Partial<typeof things> = {}): WorkbenchParts => {
   const op = {
     ...things,
@@ -31,7 +31,7 @@ const showing = (seen: (resource: LiveResource) => LiveResource, more: Partial<t
 
 const isRecord = written('SCOPE#', 'LEDGER#a');
 
-/** A run of a commit whose worker dies once it has written at the provider and before it has recorded that; its messages are lost with it. */
+/** Crashes a run between its provider write and the ledger record, and drops its messages. */
 async function diesBeforeTheRecord(bench: Workbench, commit: string, value: string): Promise<void> {
   bench.pull(7, commit, line(value));
   await bench.event('synchronize', 7, commit);
@@ -43,7 +43,7 @@ async function diesBeforeTheRecord(bench: Workbench, commit: string, value: stri
   bench.clock.advance(60_000);
 }
 
-/** The next run wants another value, and its worker dies once right before it sends that. */
+/** Starts a run with a new value and crashes it once before the write. */
 async function goesOnWith(bench: Workbench, commit: string, value: string): Promise<void> {
   bench.provider.faults.fail(({ method }) => method === 'PUT' || method === 'PATCH', died('sent'));
   const run = await bench.release(7, commit, line(value));
@@ -51,7 +51,7 @@ async function goesOnWith(bench: Workbench, commit: string, value: string): Prom
   expect(run.outcome).toBe('complete');
 }
 
-test('a thing that was found to be ours stays ours when a worker dies on its way to change it (P4, I8)', async () => {
+test('a recovered resource stays ours after a crash during its next update (P4, I8)', async () => {
   const bench = openWorkbench(
     'embedded',
     showing(({ createdAt: _untold, ...rest }) => rest),
@@ -61,12 +61,12 @@ test('a thing that was found to be ours stays ours when a worker dies on its way
   expect([bench.provider.names(), await entry(bench)]).toEqual([['x=2'], expect.objectContaining({ createdBy: 'lockkeeper' })]);
   await bench.close(7, 'two');
   expect(bench.provider.names()).toEqual([]);
-  await bench.sweep(); // finds the run that died
+  await bench.sweep(); // Finds the crashed run.
   await bench.sweep();
   expect(disagreements(bench)).toEqual([]);
 });
 
-test('an update whose record was lost is no drift for the run that writes the next value, wherever that one’s worker dies (P4, R0.4)', async () => {
+test('an unrecorded update is not drift, even after another crash (P4, R0.4)', async () => {
   const bench = openWorkbench();
   await bench.release(7, 'one', line('1'));
   await diesBeforeTheRecord(bench, 'two', '2');
@@ -74,7 +74,7 @@ test('an update whose record was lost is no drift for the run that writes the ne
   expect(bench.provider.names()).toEqual(['x=3']);
 });
 
-test('an edit by hand between two such deaths is drift all the same (R0.4)', async () => {
+test('a manual change between two crashes is still drift (R0.4)', async () => {
   const bench = openWorkbench();
   await bench.release(7, 'one', line('1'));
   await diesBeforeTheRecord(bench, 'two', '2');
@@ -84,7 +84,7 @@ test('an edit by hand between two such deaths is drift all the same (R0.4)', asy
   expect(bench.provider.names()).toEqual(['x=by hand']);
 });
 
-test('a thing is ours by its time of creation, also where the worker’s clock is ahead of the provider’s by all that a clock may be off (P1, P4, I8)', async () => {
+test('a create is recognized by its time even with maximum clock skew (P1, P4, I8)', async () => {
   const skew = 30_000;
   const behind = showing((resource) => ({ ...resource, createdAt: (resource.createdAt as number) - skew }), {
     diff: (...given) => things.diff(...given).map(({ hash: _untold, ...change }) => change),

@@ -19,7 +19,7 @@ const manual = { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the
 const needing = { id: 'b', things: { y: '2' }, depends_on: ['invite'] };
 const changes = [{ id: 'a', things: { x: '1' } }, manual, needing];
 
-/** What a confirmation does, without who may give one. */
+/** Confirms a step without checking permissions. */
 async function confirmed(on: Workbench, line = 'invite', by = 'kim'): Promise<void> {
   const found = await findStep(on.world(), scopeOf(7), line);
   if ('done' in found) throw new Error('it was done before');
@@ -33,7 +33,7 @@ const word = (on: Workbench, name: string) => ({
   at: new Date(on.clock.now()).toISOString(),
 });
 
-test('a step nobody has done waits for its confirmation: others are applied, what needs it waits, nothing is rolled back (R1.55)', async () => {
+test('an unconfirmed step blocks only its dependents and causes no rollback (R1.55)', async () => {
   const on = bench();
   const run = await on.release(7, 'one', changes);
   expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
@@ -48,7 +48,7 @@ test('a step nobody has done waits for its confirmation: others are applied, wha
   expect(report.lines.find((line) => line.id === 'b')).toMatchObject({ waitingFor: 'confirmation', waitingOn: 'invite' });
 });
 
-test('confirmed, the run goes on: the step is applied, recorded with who said so, and unchanged ever after (R1.55)', async () => {
+test('a confirmation resumes the run and is recorded with its user (R1.55)', async () => {
   const on = bench();
   const run = await on.release(7, 'one', changes);
   await confirmed(on);
@@ -60,7 +60,7 @@ test('confirmed, the run goes on: the step is applied, recorded with who said so
   expect(await on.statuses(again.id)).toEqual({ a: 'unchanged', invite: 'unchanged', b: 'unchanged' });
 });
 
-test('changed instructions are a step nobody has done: a word about the old ones does not count', async () => {
+test('changed instructions need a new confirmation', async () => {
   const on = bench();
   await on.release(7, 'one', changes);
   await confirmed(on);
@@ -103,7 +103,7 @@ test('destroy forgets a step that has no undo', async () => {
   expect(on.provider.names()).toEqual([]);
 });
 
-test('destroy waits until the undo is confirmed; what the step stands on stays until then (R1.71)', async () => {
+test("destroy keeps a step's dependencies until its undo is confirmed (R1.71)", async () => {
   const on = bench();
   const withUndo = [changes[0] as object, { ...manual, undo: 'Remove the bot.', depends_on: ['a'] }, needing];
   await on.release(7, 'one', withUndo);
@@ -125,7 +125,7 @@ test('destroy waits until the undo is confirmed; what the step stands on stays u
   expect(on.memory.items().filter(({ sk }) => sk.startsWith('CONFIRM#'))).toMatchObject([{ usedBy: destroyed.id }]);
 });
 
-test('a pull request takes over what was done in its branch’s scope: nobody is asked again (R1.30, R1.97)', async () => {
+test('a pull request inherits the completed steps of its branch (R1.30, R1.97)', async () => {
   const on = bench();
   on.code.tips.set('feat-7', commitOf('zero'));
   on.code.commit(commitOf('zero'), planPath, planOf([manual]));
@@ -141,7 +141,7 @@ test('a pull request takes over what was done in its branch’s scope: nobody is
   expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([{ manual: { by: 'kim' } }]);
 });
 
-test('confirmed while its run is still at work on other lines, the run goes on as soon as it waits (P5)', async () => {
+test('a confirmation given while other lines are running is not lost (P5)', async () => {
   const on = bench();
   let phase: string | undefined;
   on.provider.faults.before(
@@ -158,7 +158,7 @@ test('confirmed while its run is still at work on other lines, the run goes on a
   expect(run).toMatchObject({ phase: 'done', outcome: 'complete', round: 2 });
 });
 
-test('a renamed step that a death left in both lines is taken out of the old one by the next attempt, and asked about once by a destroy (R1.71, P4)', async () => {
+test('a rename interrupted by a crash is completed, and destroy asks for one undo (R1.71, P4)', async () => {
   const on = bench();
   const undone = { ...manual, undo: 'Remove the bot.' };
   await on.release(7, 'one', [undone]);

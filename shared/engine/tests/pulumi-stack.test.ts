@@ -3,7 +3,7 @@ import { answer } from '../../../test/support/ports/people.ts';
 import { openPulumiBench, type PulumiBench, pulumiLine } from '../../../test/support/ports/pulumi-bench.ts';
 import type { Run } from '../../model/run/run.ts';
 
-/** Stacks of Pulumi through a whole run, with the driver of the tool job and a Pulumi that is none. */
+/** Whole runs with the real Pulumi driver and the fake Pulumi. */
 
 const bucket = (properties: object) => ({ type: 'aws:s3/bucket:Bucket', properties });
 const program = (size: number) => ({
@@ -11,7 +11,7 @@ const program = (size: number) => ({
   outputs: { url: '${a.id}', secret: { 'fn::secret': 'CANARY-output' } },
 });
 
-/** A person's run in production, planned and parked. */
+/** A production run waiting for approval. */
 async function asked({ bench }: PulumiBench, changes: readonly object[], commit: string): Promise<Run> {
   bench.clock.advance(1000);
   bench.pull(7, commit, changes);
@@ -20,7 +20,7 @@ async function asked({ bench }: PulumiBench, changes: readonly object[], commit:
   return bench.run(id);
 }
 
-test('where nobody is asked a stack of Pulumi is previewed and updated in one job, and its outputs are those of its line', async () => {
+test('without approval, one job previews and updates the stack and returns its outputs', async () => {
   const self = openPulumiBench();
   self.program('one', 'net', program(1));
   const lines = [pulumiLine('net', { outputs: ['url', 'secret'] }), { id: 'app', things: { x: { from: 'net.url' }, y: { from: 'net.secret' } } }];
@@ -34,7 +34,7 @@ test('where nobody is asked a stack of Pulumi is previewed and updated in one jo
   expect(await self.bench.statuses(again.id)).toMatchObject({ net: 'unchanged' });
 });
 
-test('people are asked about a stack of Pulumi, and its update keeps to the plan that they saw, after a fresh preview (R4.1, R4.5)', async () => {
+test('an approved update follows its saved plan after a fresh preview (R4.1, R4.5)', async () => {
   const self = openPulumiBench();
   self.program('one', 'net', program(1));
   const run = await asked(self, [pulumiLine('net')], 'one');
@@ -48,7 +48,7 @@ test('people are asked about a stack of Pulumi, and its update keeps to the plan
   expect(last.at(-1)).toBe('up --yes --json --non-interactive --color never --stack dev --plan');
 });
 
-test('what moved between the approval and the update is asked about anew, and nothing was applied (R4.6, R4.8)', async () => {
+test('a change after approval stops the update and needs a new approval (R4.6, R4.8)', async () => {
   const self = openPulumiBench();
   self.program('one', 'net', program(1));
   await self.bench.release(7, 'one', [pulumiLine('net')]);
@@ -58,11 +58,11 @@ test('what moved between the approval and the update is asked about anew, and no
   other.backend().write('dev', self.backend().read('dev') ?? { resources: [], outputs: {}, pending: [] });
   const state = await answer(other.bench, run);
   expect(state).toMatchObject({ round: 2 });
-  // What stands already is recorded by an update that has nothing to do.
+  // An update without changes records the existing stack.
   expect(other.backend().world()).toEqual({});
 });
 
-test('I1: nothing that is stored of a stack of Pulumi holds a value of it, nor a former secret that its plan refuses in clear', async () => {
+test('I1: no stack value is stored, including an old secret quoted in a plan violation', async () => {
   const self = openPulumiBench();
   const resources = { a: bucket({ password: { 'fn::secret': 'CANARY-secret' }, note: 'CANARY-plain' }) };
   self.program('one', 'net', { resources, outputs: { secret: { 'fn::secret': 'CANARY-output' } } });
@@ -86,7 +86,7 @@ const refusal = `${JSON.stringify({
   changeSummary: { same: 1 },
 })}\n`;
 
-test('a closed pull request has Pulumi destroy what is in its stack', async () => {
+test('closing the pull request destroys the stack', async () => {
   const self = openPulumiBench();
   self.program('one', 'net', program(1));
   await self.bench.release(7, 'one', [pulumiLine('net')]);

@@ -1,4 +1,4 @@
-/** What a tool answers has no bounds of its own; the items in which it is written down have. */
+/** Tool output is unbounded, but table items are not. */
 import { expect, test } from 'vitest';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { openStackBench, type StackBench, stackLine } from '../../../test/support/ports/stack-bench.ts';
@@ -7,7 +7,7 @@ import type { ToolOutcome, ToolWork } from '../../model/iac/tool-work.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { summarizeAbandonedJob } from '../../store/tool-jobs/abandoned-job.ts';
 
-/** DynamoDB's own bound of an item. */
+/** DynamoDB's item size limit. */
 const largestItem = 400 * 1024;
 
 const state = { lineage: 'one', serial: 3 };
@@ -25,10 +25,10 @@ const applied = (addresses: readonly string[], changed = addresses): object => (
   state,
 });
 
-/** Of a stack in which there is nothing yet. */
+/** A plan for an empty stack. */
 const planOf = (addresses: readonly string[]) => ({ changes: changesOf(addresses), drift: [], outputs: {}, version: '1.11.4' });
 
-/** A bench whose tool answers so, and a run of it. */
+/** Runs a commit with the given tool outcomes. */
 async function answered(self: StackBench, commit: string, ...answers: readonly object[]) {
   const left = [...answers];
   self.instead = (work: ToolWork): ToolOutcome | undefined => {
@@ -42,7 +42,7 @@ const largestOf = ({ bench }: StackBench): number => Math.max(...bench.memory.it
 
 const ledgerOf = ({ bench }: StackBench) => readLedgerLine(bench.memory.table, scopeOf(7), 'net');
 
-test('an apply of more things than an item has room for is applied all the same, and says that not all are listed (I11)', async () => {
+test('an apply too large to list succeeds with a truncation note (I11)', async () => {
   const self = openStackBench();
   const run = await answered(self, 'one', applied(thingsOf(10_000)));
   expect(await self.bench.statuses(run.id)).toEqual({ net: 'applied' });
@@ -53,7 +53,7 @@ test('an apply of more things than an item has room for is applied all the same,
   expect(line?.notes).toMatchObject({ 'not listed': `${10_000 - told} more changes` });
 });
 
-test('what an apply made that broke off is ours, however much it was: the stack is taken down with its scope (I3)', async () => {
+test('a large interrupted apply is still destroyed with its scope (I3)', async () => {
   const self = openStackBench();
   const all = thingsOf(300);
   await answered(self, 'one', toolFailed('apply-failed', { done: all.slice(0, 250), notDone: all.slice(250), state, planned: planOf(all) }));
@@ -62,7 +62,7 @@ test('what an apply made that broke off is ours, however much it was: the stack 
   expect((await ledgerOf(self))?.entries[0]).toMatchObject({ createdBy: 'lockkeeper' });
 });
 
-test('addresses as long as documents keep no job from being recorded, be it by its own run or by whoever takes its lease (P9)', async () => {
+test('very long addresses can be recorded by the run or the next lease holder (P9)', async () => {
   const self = openStackBench();
   const long = Array.from({ length: 200 }, (_, at) => `thing.a["${'x'.repeat(4000)}${at}"]`);
   const failure = { format: 1, words: '', ...toolFailed('apply-failed', { done: long, notDone: long, state }) } as const;
@@ -73,7 +73,7 @@ test('addresses as long as documents keep no job from being recorded, be it by i
   expect(JSON.stringify(summarizeAbandonedJob(record, { outcome: failure }, 2)).length).toBeLessThan(largestItem / 4);
 });
 
-test('a secret that is part of an address is nowhere in the ledger, and what it names is ours all the same (I1)', async () => {
+test('a secret in an address is not stored, and the resource still counts as ours (I1)', async () => {
   const self = openStackBench();
   self.bench.secrets.set('K', 'CANARY-address');
   const address = 'thing.a["CANARY-address"]';
@@ -87,7 +87,7 @@ test('a secret that is part of an address is nowhere in the ledger, and what it 
   expect(JSON.stringify(self.bench.memory.items())).not.toContain('CANARY');
 });
 
-test('an output that no item has room for fails its line, after what was applied is recorded (I11)', async () => {
+test('an oversized output fails its line after the apply is recorded (I11)', async () => {
   const self = openStackBench();
   self.instead = () =>
     ({ format: 1, words: '', ...applied(['thing.a']), outputs: { a: { value: 'x'.repeat(500_000), sensitive: false } } }) as unknown as ToolOutcome;

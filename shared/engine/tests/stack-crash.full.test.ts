@@ -12,7 +12,7 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
 const lines = [stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' } } }];
 
-/** A stack whose tool takes some steps, and that says so when two of them are at work at once. */
+/** A stack with a slow tool that reports overlapping jobs. */
 function watched(): StackBench & { readonly broken: string[] } {
   const self = openStackBench();
   const broken: string[] = [];
@@ -28,7 +28,6 @@ function watched(): StackBench & { readonly broken: string[] } {
 
 const ledgerOf = async ({ memory }: Workbench, scope: string): Promise<LedgerLine | undefined> => readLedgerLine(memory.table, scope, 'net');
 
-/** What has to be true of a stack whose run is over, whatever befell it. */
 async function expectApplied({ bench, broken, jobs, state }: ReturnType<typeof watched>, scope: string): Promise<void> {
   expect([...state().live]).toEqual([
     ['thing.a', '1'],
@@ -43,15 +42,12 @@ async function expectApplied({ bench, broken, jobs, state }: ReturnType<typeof w
   expect(broken).toEqual([]);
 }
 
-/** A provider's answer that is lost may fail a run: of that other tests tell. */
+/** Lost provider responses may fail a run and are tested elsewhere. */
 const isChange = (name: string): boolean => /write|put|control|lines|start|stop|succeed/.test(name);
 
 type Watched = ReturnType<typeof watched>;
 
-/**
- * Tells the story once undisturbed, and again with each fate at each of its calls that changes anything, from where it begins to matter. Returns
- * what went wrong.
- */
+/** Runs the scenario with each fault at each write. Returns the violations. */
 async function sweep(
   fates: readonly Fate[],
   begin: (self: Watched) => Promise<string>,
@@ -74,13 +70,13 @@ async function sweep(
   return wrong;
 }
 
-/** The schedule looks after whatever a fault has left. */
+/** Sweeps until the run ends. */
 async function untilOver({ bench }: Watched, run: string): Promise<void> {
   for (let times = 0; times < 4 && (await bench.run(run)).phase !== 'done'; times += 1) await bench.sweep();
   expect((await bench.run(run)).outcome).toBe('complete');
 }
 
-test('a stack that nobody is asked about is applied once, wherever one fault falls (P9, I2, I9, I11)', async () => {
+test('an unprotected stack is applied once despite any single fault (P9, I2, I9, I11)', async () => {
   const wrong = await sweep(
     ['before', 'lost'],
     async ({ bench }) => {
@@ -96,7 +92,7 @@ test('a stack that nobody is asked about is applied once, wherever one fault fal
   expect(wrong).toEqual([]);
 });
 
-test('an approved plan of a stack is applied once, wherever one fault falls (P7, P9, R4.2, I7, I11)', async () => {
+test('an approved stack plan is applied once despite any single fault (P7, P9, R4.2, I7, I11)', async () => {
   const wrong = await sweep(
     ['before'],
     async ({ bench }) => {
@@ -117,7 +113,7 @@ test('an approved plan of a stack is applied once, wherever one fault falls (P7,
   expect(wrong).toEqual([]);
 });
 
-test('a line that stands still at any call, until a newer commit’s run has come and gone, does no harm when it goes on (P9, I9)', async () => {
+test('a line stalled until a newer run has finished does no harm (P9, I9)', async () => {
   const wrong: string[] = [];
   for (let at = 0; ; at += 1) {
     const self = watched();
@@ -156,7 +152,7 @@ test('a line that stands still at any call, until a newer commit’s run has com
   expect(wrong).toEqual([]);
 });
 
-test('a run whose line has died ends the tool that is still at work before it undoes and settles anything (P9, I2, I11)', async () => {
+test('a run with a dead-lettered line stops its tool before rolling back (P9, I2, I11)', async () => {
   const self = watched();
   const { bench } = self;
   bench.runner.tool = () => 'works';
@@ -210,7 +206,7 @@ test('a line that is planned by two functions at once has one job (P1, P9, R2.8)
   expect(new Set(bench.runner.processes().map(({ token }) => token)).size).toBe(1);
 });
 
-test('nor does a removal settle before: what the tool did by then is noted for the next run (P9, I11)', async () => {
+test('a removal stops its tool before finalizing, and records the outcome for the next run (P9, I11)', async () => {
   const self = watched();
   const { bench } = self;
   await bench.release(7, 'one', [lines[0] as object]);

@@ -1,4 +1,4 @@
-/** What was in a stack before Lockkeeper came is deleted by nothing, however the first applies of it ended (R1.69). */
+/** Resources that predate Lockkeeper are never deleted, however the first applies ended. */
 import { expect, test } from 'vitest';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
 import { answer, putPolicy } from '../../../test/support/ports/people.ts';
@@ -17,7 +17,7 @@ function withOld(value: string): StackBench {
 const applies = async (self: StackBench, commit: string, of: object = things) =>
   self.bench.statuses((await self.bench.release(7, commit, [stackLine('net', of)])).id);
 
-/** Closes the pull request; what the removal says to have kept. */
+/** Closes the pull request and returns the resources reported as kept. */
 async function closed(self: StackBench, commit: string): Promise<readonly string[]> {
   const gone = await self.bench.close(7, commit);
   expect(gone.outcome).toBe('complete');
@@ -26,10 +26,10 @@ async function closed(self: StackBench, commit: string): Promise<readonly string
   return (await self.bench.report(gone.id)).kept ?? [];
 }
 
-const was = 'terraform infra/net (there was something in it before it was first applied here)';
-const unsure = 'terraform infra/net (it was never applied to its end here, and there is something in it of which nobody knows who made it)';
+const was = 'terraform infra/net (had resources before Lockkeeper first applied it)';
+const unsure = 'terraform infra/net (was never fully applied, and has resources that Lockkeeper may not have created)';
 
-test('the first apply broke off: a destroy that would take more than it made is not run', async () => {
+test('after a failed first apply, a destroy that would delete older resources is skipped', async () => {
   const self = withOld('1');
   self.breaksAfter = 1;
   expect(await applies(self, 'one')).toEqual({ net: 'failed' });
@@ -38,7 +38,7 @@ test('the first apply broke off: a destroy that would take more than it made is 
   expect([...self.state().live.keys()]).toEqual(['thing.old', 'thing.a']);
 });
 
-test('the first apply broke off when it had changed what was there, and the second ended well', async () => {
+test('keeps the stack when a failed first apply updated an older resource', async () => {
   const self = withOld('0');
   self.breaksAfter = 1;
   expect(await applies(self, 'one', { old: '1', z: '2' })).toEqual({ net: 'failed' });
@@ -47,13 +47,13 @@ test('the first apply broke off when it had changed what was there, and the seco
   expect(await closed(self, 'two')).toEqual([was]);
 });
 
-test('the first apply replaced what was there', async () => {
+test('keeps the stack when the first apply replaced an older resource', async () => {
   const self = withOld('0');
   expect(await applies(self, 'one', { old: 'new:1' })).toEqual({ net: 'applied' });
   expect(await closed(self, 'one')).toEqual([was]);
 });
 
-test('the first apply ended without a word, and nothing came after it', async () => {
+test('keeps the stack when its only apply left no result', async () => {
   const self = withOld('1');
   self.instead = () => 'dies';
   expect(await applies(self, 'one')).toEqual({ net: 'failed' });
@@ -61,7 +61,7 @@ test('the first apply ended without a word, and nothing came after it', async ()
   expect(await closed(self, 'one')).toEqual([unsure]);
 });
 
-test('the first apply ended without a word, and the second ended well', async () => {
+test('keeps the stack when the first apply left no result and the second succeeded', async () => {
   const self = withOld('1');
   self.instead = () => 'dies';
   await applies(self, 'one');
@@ -70,7 +70,7 @@ test('the first apply ended without a word, and the second ended well', async ()
   expect(await closed(self, 'two')).toEqual([was]);
 });
 
-test('the role that the first apply was to have could not be assumed', async () => {
+test('keeps the stack when the role for the first apply was refused', async () => {
   const self = withOld('1');
   putPolicy(self.bench, stacksPolicy({ apply_role: 'arn:aws:iam::111122223333:role/lockkeeper-stack-x' }));
   expect(await applies(self, 'one')).toEqual({ net: 'failed' });
@@ -80,7 +80,7 @@ test('the role that the first apply was to have could not be assumed', async () 
   expect(self.jobs().filter((job) => job === 'plan-and-apply')).toEqual([]);
 });
 
-test('people who are asked about the removal of a stack that was never applied to its end see that it stays', async () => {
+test('the removal plan shows that a partly applied stack stays', async () => {
   const self = withOld('1');
   self.bench.pull(7, 'one', [stackLine('net', things)]);
   self.breaksAfter = 1;
@@ -96,7 +96,7 @@ test('people who are asked about the removal of a stack that was never applied t
   expect((await self.bench.report(id)).kept).toEqual([unsure]);
 });
 
-test('a thing that the first apply left half made is ours: the stack is taken down whole', async () => {
+test('a partly created resource is ours and is destroyed', async () => {
   const self = openStackBench();
   const state = self.state();
   state.serial = 4;
@@ -110,17 +110,14 @@ test('a thing that the first apply left half made is ours: the stack is taken do
   expect([...state.live.keys()]).toEqual([]);
 });
 
-test.each(['timed-out', 'not-understood', 'output-too-large'] as const)(
-  'a plan of the first apply that ended so wrote nothing: nothing is held (%s)',
-  async (cause) => {
-    const self = openStackBench();
-    self.instead = () => ({ format: 1, words: '', ...toolFailed(cause) });
-    expect(await applies(self, 'one')).toEqual({ net: 'failed' });
-    expect(self.bench.memory.items().filter(({ pk }) => String(pk).startsWith('CLAIM#'))).toEqual([]);
-  },
-);
+test.each(['timed-out', 'not-understood', 'output-too-large'] as const)('a first apply that fails while planning leaves no entry (%s)', async (cause) => {
+  const self = openStackBench();
+  self.instead = () => ({ format: 1, words: '', ...toolFailed(cause) });
+  expect(await applies(self, 'one')).toEqual({ net: 'failed' });
+  expect(self.bench.memory.items().filter(({ pk }) => String(pk).startsWith('CLAIM#'))).toEqual([]);
+});
 
-test('a removal that would show a secret in the name of a resource is refused before anybody is asked (I1)', async () => {
+test('a removal with a secret in a resource name is refused before approval (I1)', async () => {
   const self = openStackBench();
   self.bench.secrets.set('K', 'CANARY-address');
   self.bench.pull(7, 'one', [stackLine('net', { a: { secret: 'env://K' } })]);

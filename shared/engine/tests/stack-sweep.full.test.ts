@@ -1,4 +1,4 @@
-/** Every call of a run with a stack dies before, dies after, loses its answer or is not sent: one tool run, whose result is recorded (P9). */
+/** With a fault at any call, the tool runs once and its result is recorded (P9). */
 import { expect } from 'vitest';
 import { rest, sweepFaults } from '../../../test/support/ports/fault-sweep.ts';
 import { answer } from '../../../test/support/ports/people.ts';
@@ -8,7 +8,7 @@ import type { Workbench } from '../../../test/support/ports/workbench.ts';
 const benches = new WeakMap<Workbench, StackBench>();
 const stacks = (bench: Workbench): StackBench => benches.get(bench) as StackBench;
 
-/** Jobs of the tool by what they do: what was begun twice was begun by two processes. */
+/** The command of each started job. */
 const jobs = (bench: Workbench): string[] => stacks(bench).jobs();
 
 const registry = withRoot;
@@ -16,7 +16,7 @@ const registry = withRoot;
 sweepFaults(
   'with a fault',
   {
-    async 'a stack is asked about, and applied as it was approved'(bench) {
+    async 'a stack is approved and applied'(bench) {
       bench.pull(7, 'one', [stackLine('net', { a: '1' })]);
       const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
       await bench.quiet();
@@ -42,7 +42,7 @@ sweepFaults(
 sweepFaults(
   'with a fault',
   {
-    async 'a stack is taken down with its pull request'(bench) {
+    async 'a stack is destroyed with its pull request'(bench) {
       const gone = await bench.close(7, 'one');
       await rest(bench);
       if ((await bench.run(gone.id)).outcome !== 'complete') await bench.sweep(120);

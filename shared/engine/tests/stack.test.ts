@@ -8,7 +8,6 @@ import { encryptObject } from '../../iac/jobs/encrypted-object.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
-/** A person's run in production, planned and parked. */
 async function asked({ bench }: StackBench, changes: readonly object[], commit = 'one'): Promise<Run> {
   bench.clock.advance(1000);
   bench.pull(7, commit, changes);
@@ -17,7 +16,7 @@ async function asked({ bench }: StackBench, changes: readonly object[], commit =
   return bench.run(id);
 }
 
-test('where nobody is asked a stack is planned and applied in one job, and its outputs are those of its line', async () => {
+test('without approval, one job plans and applies the stack and returns its outputs', async () => {
   const self = openStackBench();
   const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' } } }]);
   expect(await self.bench.report(run.id)).toMatchObject({ status: 'complete' });
@@ -31,7 +30,7 @@ test('where nobody is asked a stack is planned and applied in one job, and its o
   expect(await self.bench.statuses(again.id)).toEqual({ net: 'unchanged' });
 });
 
-test('people are asked about a stack’s saved plan, and exactly that is applied', async () => {
+test('exactly the approved saved plan is applied', async () => {
   const self = openStackBench();
   const run = await asked(self, [stackLine('net', { a: '1' })]);
   expect(run).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
@@ -42,7 +41,7 @@ test('people are asked about a stack’s saved plan, and exactly that is applied
   expect([...self.state().live]).toEqual([['thing.a', '1']]);
 });
 
-test('the state moved between approval and apply: the stop is recorded with cause state before anything is planned again, and people are asked again (R4.6, R4.8, R4.17)', async () => {
+test('a state change after approval is recorded as stale before replanning and a new approval (R4.6, R4.8, R4.17)', async () => {
   const self = openStackBench();
   const run = await asked(self, [stackLine('net', { a: '1' })]);
   self.state().serial += 1;
@@ -58,7 +57,7 @@ test('the state moved between approval and apply: the stop is recorded with caus
   ]);
 });
 
-test('a saved plan that is another one in the bucket is not run: the line fails (I7)', async () => {
+test('a tampered saved plan fails the line (I7)', async () => {
   const self = openStackBench();
   const run = await asked(self, [stackLine('net', { a: '1' })]);
   const name = self.bench.bucket.keys().find((key) => key.startsWith('plans/saved/')) as string;
@@ -70,7 +69,7 @@ test('a saved plan that is another one in the bucket is not run: the line fails 
   expect(self.state().live.size).toBe(0);
 });
 
-test('a recheck finds a value that moved under the same actions: it stops and asks again (R4.4, issue 8)', async () => {
+test('a recheck that finds a changed value requests approval again (R4.4)', async () => {
   const self = openStackBench();
   putPolicy(self.bench, stacksPolicy({}, { recheck: true }));
   self.state().live.set('thing.a', '1');
@@ -86,7 +85,7 @@ test('a recheck finds a value that moved under the same actions: it stops and as
   expect((await self.bench.report(run.id)).stops).toMatchObject([{ step: 'guard', cause: 'drift', differs: false }]);
 });
 
-test('the plan that a pull request shows takes no lock of the tool: what nobody has merged keeps nobody from the stack (I4)', async () => {
+test('a pull request preview does not take the state lock (I4)', async () => {
   const self = openStackBench();
   putPolicy(self.bench, stacksPolicy({}, { plan_on_pull_request: true }));
   self.lock = { who: 'ada@desk' };
@@ -98,7 +97,7 @@ test('the plan that a pull request shows takes no lock of the tool: what nobody 
   expect(self.bench.runner.began.filter(({ work }) => work.do === 'plan').map(({ work }) => work.lock)).toEqual([false]);
 });
 
-test('a recheck that finds the same throws its plan away: the approved file runs (R4.5)', async () => {
+test('a passing recheck applies the approved plan, not its own (R4.5)', async () => {
   const self = openStackBench();
   putPolicy(self.bench, stacksPolicy({}, { recheck: true }));
   const done = await answer(self.bench, await asked(self, [stackLine('net', { a: '1' })]));
@@ -108,7 +107,7 @@ test('a recheck that finds the same throws its plan away: the approved file runs
   expect(self.bench.runner.began.at(-1)?.work.approved?.plan?.object).toBe(first);
 });
 
-test('a stack that waits for another line of its run is planned when that is there, and asked about in a further question', async () => {
+test('a stack with a pending input is planned later and approved separately', async () => {
   const self = openStackBench();
   const changes = [stackLine('net', { a: '1' }, { outputs: ['a'] }), stackLine('app', { b: { from: 'net.a' } })];
   const first = await asked(self, changes);
@@ -121,14 +120,14 @@ test('a stack that waits for another line of its run is planned when that is the
   expect([...self.state('infra/app').live]).toEqual([['thing.b', '1']]);
 });
 
-test('an apply that breaks off fails its line with what was done and what was not, and is not rolled back', async () => {
+test('a failed apply lists what was and was not done, and is not rolled back', async () => {
   const self = openStackBench();
   self.breaksAfter = 1;
   const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1', b: '2' })]);
   const report = await self.bench.report(run.id);
   expect(report.status).toBe('failed');
   expect(report.lines).toMatchObject([{ status: 'failed', problem: { code: 'TOOL_FAILED' }, notes: { done: 'thing.a', 'not done': 'thing.b' } }]);
-  expect(report.kept).toEqual(['terraform infra/net (a stack is not rolled back: what was applied of it stays)']);
+  expect(report.kept).toEqual(['terraform infra/net (stacks are not rolled back; applied changes remain)']);
   self.breaksAfter = undefined;
   const next = await self.bench.release(7, 'two', [stackLine('net', { a: '1', b: '2' })]);
   expect(await self.bench.statuses(next.id)).toEqual({ net: 'applied' });
@@ -137,7 +136,7 @@ test('an apply that breaks off fails its line with what was done and what was no
   expect(self.state().live.size).toBe(0);
 });
 
-test('when its pull request is closed a stack is taken down by its tool, from the ledger alone (I8)', async () => {
+test('closing the pull request destroys the stack using only the ledger (I8)', async () => {
   const self = openStackBench();
   await self.bench.release(7, 'one', [stackLine('net', { a: '1' }), { id: 'app', things: { x: '1' } }]);
   const gone = await self.bench.close(7, 'one');
@@ -147,7 +146,7 @@ test('when its pull request is closed a stack is taken down by its tool, from th
   expect(self.bench.memory.items().filter(({ pk }) => String(pk).startsWith('CLAIM#'))).toEqual([]);
 });
 
-test('a stack in which there was something before is let go of, and not destroyed (R1.69)', async () => {
+test('a stack with older resources is released, not destroyed (R1.69)', async () => {
   const self = openStackBench();
   const state = self.state();
   for (const kept of [state.live, state.recorded]) kept.set('thing.old', '0');
@@ -156,10 +155,10 @@ test('a stack in which there was something before is let go of, and not destroye
   const gone = await self.bench.close(7, 'one');
   expect(gone.outcome).toBe('complete');
   expect([...state.live.keys()]).toEqual(['thing.old', 'thing.a']);
-  expect((await self.bench.report(gone.id)).kept).toEqual(['terraform infra/net (there was something in it before it was first applied here)']);
+  expect((await self.bench.report(gone.id)).kept).toEqual(['terraform infra/net (had resources before Lockkeeper first applied it)']);
 });
 
-test('the removal of a protected stack is asked about by its tool’s own plan, and exactly that is run', async () => {
+test('a protected stack is destroyed with its approved destroy plan', async () => {
   const self = openStackBench();
   await answer(self.bench, await asked(self, [stackLine('net', { a: '1', b: '2' })]));
   const id = await self.bench.command({ commit: 'one', environment: 'production', scope: 'main', intent: 'destroy' });
@@ -173,7 +172,7 @@ test('the removal of a protected stack is asked about by its tool’s own plan, 
   expect(self.jobs()).toEqual(['plan', 'apply', 'plan of a destroy', 'apply of a destroy']);
 });
 
-test('a line that left the plan leaves its stack an orphan, which a prune takes down', async () => {
+test('a removed line orphans its stack, and a prune destroys it', async () => {
   const self = openStackBench();
   await self.bench.release(7, 'one', [stackLine('net', { a: '1' }), { id: 'app', things: { x: '1' } }]);
   const next = await self.bench.release(7, 'two', [{ id: 'app', things: { x: '1' } }]);
@@ -185,7 +184,7 @@ test('a line that left the plan leaves its stack an orphan, which a prune takes 
   expect(self.state().live.size).toBe(0);
 });
 
-test('a root that was moved is one stack still: the orphan that its old place leaves is let go of, and what is wanted stays (I5, I8)', async () => {
+test('pruning the old path of a moved root destroys nothing (I5, I8)', async () => {
   const self = openStackBench();
   const line = (path: string) => [stackLine('net', { a: '1' }, { path })];
   await self.bench.release(7, 'one', line('infra/net'));
@@ -202,7 +201,7 @@ test('a root that was moved is one stack still: the orphan that its old place le
   expect(self.state().live.size).toBe(0);
 });
 
-test('nor is it another one under another line: what was made here goes with the scope (I5, I8)', async () => {
+test('a root moved to another line is still destroyed with its scope (I5, I8)', async () => {
   const self = openStackBench();
   await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
   self.states.set('infra/moved', self.state());
@@ -215,7 +214,7 @@ test('nor is it another one under another line: what was made here goes with the
   expect(self.state().live.size).toBe(0);
 });
 
-test('a plan that only takes something out of a stack leaves its outputs to the lines that need them', async () => {
+test('a plan with only deletions still provides outputs', async () => {
   const self = openStackBench();
   const app = { id: 'app', things: { x: { from: 'net.a' } } };
   const net = (things: object) => stackLine('net', things, { outputs: ['a'] });
@@ -229,7 +228,7 @@ test('a plan that only takes something out of a stack leaves its outputs to the 
   ]);
 });
 
-test('a stack that another scope has is refused in the plan: nobody is asked about what could not be applied', async () => {
+test('a stack owned by another scope is refused before approval', async () => {
   const self = openStackBench();
   await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
   const run = await asked(self, [stackLine('net', { a: '2' })]);
@@ -238,14 +237,14 @@ test('a stack that another scope has is refused in the plan: nobody is asked abo
   expect(line).toMatchObject({ status: 'blocked', problem: { code: 'OWNED_BY_OTHER_SCOPE', hint: expect.stringContaining('workspace') } });
 });
 
-test('beside a simulated cloud no tool is run: what it works on is real, and the secrets it would be given are not', async () => {
+test('no tool runs in a simulation', async () => {
   const self = openStackBench({ simulated: true });
   const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
   expect((await self.bench.report(run.id)).lines).toMatchObject([{ status: 'blocked', problem: { code: 'STACK_NOT_SIMULATED' } }]);
   expect(self.jobs()).toEqual([]);
 });
 
-test('the tool’s lock is held by somebody else: the line comes back, and fails after ten minutes with who has it', async () => {
+test('a held state lock is retried for ten minutes, then reported with its holder', async () => {
   const self = openStackBench();
   self.lock = { who: 'ada@desk', since: '2026-01-01T00:00:00Z', operation: 'OperationTypeApply', id: '7f3' };
   const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
@@ -255,7 +254,7 @@ test('the tool’s lock is held by somebody else: the line comes back, and fails
   expect(self.jobs().length).toBeGreaterThan(5);
 });
 
-test('the tool’s lock is held, and the end of each try wakes the line: it is tried no more often than without that', async () => {
+test('job end events do not speed up lock retries', async () => {
   const self = openStackBench();
   self.lock = { who: 'ada@desk' };
   self.instead = () => {
@@ -270,11 +269,11 @@ test('the tool’s lock is held, and the end of each try wakes the line: it is t
   };
   const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
   expect((await self.bench.report(run.id)).lines).toMatchObject([{ problem: { code: 'TOOL_LOCKED' } }]);
-  // Ten minutes, and a third of this bench's lease between two tries.
+  // Ten minutes, with a third of the lease TTL between tries.
   expect(self.jobs().length).toBeLessThanOrEqual((10 * 60) / 6 + 1);
 });
 
-test('the lock is freed meanwhile: the line goes on, and nobody had to do anything', async () => {
+test('the line continues once the state lock is released', async () => {
   const self = openStackBench();
   self.lock = { who: 'ada@desk' };
   self.bench.pull(7, 'one', [stackLine('net', { a: '1' })]);
@@ -296,7 +295,7 @@ test('two lines that name one stack are refused in the plan', async () => {
   expect(run.outcome).toBe('failed');
 });
 
-test('a stack where policy says nothing of stacks is denied before any secret is read', async () => {
+test('a stack that policy does not allow is denied before any secret is read', async () => {
   const self = openStackBench();
   putPolicy(self.bench, JSON.stringify({ version: 1 }));
   const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
@@ -304,7 +303,7 @@ test('a stack where policy says nothing of stacks is denied before any secret is
   expect(self.jobs()).toEqual([]);
 });
 
-test('nothing but what policy gives is in the tool’s environment, and neither a secret of it nor of a variable is stored or shown anywhere (I1)', async () => {
+test('the tool gets only the environment from policy, and no secret is stored or shown (I1)', async () => {
   const self = openStackBench();
   putPolicy(self.bench, stacksPolicy({ env: { TF_LOG: 'off' }, secrets: { STATE_PASSWORD: 'env://STATE_PASSWORD' } }));
   self.bench.secrets.set('STATE_PASSWORD', 'canary-of-the-state');
@@ -326,7 +325,7 @@ test('nothing but what policy gives is in the tool’s environment, and neither 
   expect(everything).not.toContain('canary-of');
 });
 
-test('a stack that is as it is wanted, and in no ledger yet, is recorded as one that was there: it is never destroyed (R0.7, R1.69)', async () => {
+test('an unchanged unmanaged stack is adopted and never destroyed (R0.7, R1.69)', async () => {
   const self = openStackBench();
   const state = self.state();
   for (const kept of [state.live, state.recorded]) kept.set('thing.a', '1');
@@ -342,7 +341,7 @@ test('a stack that is as it is wanted, and in no ledger yet, is recorded as one 
   expect(line?.['entries']).toMatchObject([{ createdBy: 'adopted', key: 'infra/net' }]);
 });
 
-test('a stack that another scope owns, and that is as it is wanted, is relied on and not taken (R1.86)', async () => {
+test('an unchanged stack of another scope is used without being claimed (R1.86)', async () => {
   const self = openStackBench();
   await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
   const run = await asked(self, [stackLine('net', { a: '1' })], 'two');
@@ -350,7 +349,7 @@ test('a stack that another scope owns, and that is as it is wanted, is relied on
   expect(await self.bench.report(run.id)).toMatchObject({ managed: 0, lines: [{ status: 'unchanged' }] });
 });
 
-test('a stack is taken down as it was last applied, whatever commit could not be planned since (I8, R0.15)', async () => {
+test('a destroy uses the last applied commit, not a later failed one (I8, R0.15)', async () => {
   const self = openStackBench();
   const made = async () => (await readLedgerLine(self.bench.memory.table, scopeOf(7), 'net'))?.entries[0]?.stack;
   await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);

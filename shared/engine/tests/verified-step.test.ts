@@ -41,7 +41,7 @@ async function release(bench: Workbench, commit: string, line: object = invite) 
 
 const entriesOf = async (bench: Workbench) => (await readLedgerLine(bench.memory.table, scopeOf(7), 'invite'))?.entries ?? [];
 
-test('a step that the API shows as done needs nobody’s word; it is looked at again with every run (R1.55)', async () => {
+test('a step verified by the API needs no confirmation and is checked on every run (R1.55)', async () => {
   const { shown, bench } = api();
   shown.state = 'joined';
   const run = await release(bench, 'a1');
@@ -53,14 +53,14 @@ test('a step that the API shows as done needs nobody’s word; it is looked at a
   expect(shown.asked).toHaveLength(2);
 });
 
-test.each(['absent', 'invited'])('one that is %s is not done yet, and says that it can be seen', async (state) => {
+test.each(['absent', 'invited'])('a step with status %s is pending and observable', async (state) => {
   const { shown, bench } = api();
   shown.state = state;
   const run = await release(bench, 'b1');
   expect((await bench.report(run.id)).lines).toMatchObject([{ status: 'waiting', manual: { observable: true } }]);
 });
 
-test('seen earlier and not any more, it is missing and has to be done again (R0.5, R1.55)', async () => {
+test('a step that no longer verifies must be done again (R0.5, R1.55)', async () => {
   const { shown, bench } = api();
   shown.state = 'joined';
   await release(bench, 'c1');
@@ -71,7 +71,7 @@ test('seen earlier and not any more, it is missing and has to be done again (R0.
   expect(report.drift).toMatchObject([{ kind: 'missing', line: 'invite' }]);
 });
 
-test('a person’s word stands against a look that disagrees (R1.55)', async () => {
+test('a confirmation overrides a failing check (R1.55)', async () => {
   const { shown, bench } = api();
   const run = await release(bench, 'd1');
   const found = await findStep(bench.world(), scopeOf(7), 'invite');
@@ -84,14 +84,14 @@ test('a person’s word stands against a look that disagrees (R1.55)', async () 
   expect(shown.asked).toHaveLength(asked);
 });
 
-test('a host that policy does not list is not asked (R1.55)', async () => {
+test('a host that policy does not list is not called (R1.55)', async () => {
   const { shown, bench } = api();
   const run = await bench.release(7, 'e1', [invite], { providers });
   expect((await bench.report(run.id)).problem?.code).toBe('POLICY_DENIED');
   expect(shown.asked).toEqual([]);
 });
 
-test('an API that cannot be asked fails the line: nothing is taken for done, and nobody is asked instead', async () => {
+test('an unavailable API fails the line', async () => {
   const { shown, bench } = api();
   shown.state = 'broken';
   const run = await release(bench, 'f1');

@@ -8,7 +8,7 @@ const stack = encryptionKey('a'.repeat(64), randomBytes);
 const secrets = { ofOutputs: deriveRunKey(stack, 'salt') };
 const spec = { id: 'db' } as never;
 
-test('Sealed outputs open with every text and number in them registered, and no boolean: `true` stands everywhere (R1.102, I1)', () => {
+test('decrypting outputs masks strings and numbers, but not booleans (R1.102, I1)', () => {
   const redactor = createRedactor();
   const outputs = { url: 'postgres://u:one-password@h/db', pin: 48_151_623, ready: true, off: false };
   const sealed = encryptOutputs(secrets.ofOutputs, 'r1', 'db', outputs);
@@ -18,7 +18,7 @@ test('Sealed outputs open with every text and number in them registered, and no 
   expect(redactor.mask('it is true, not false: one-password, 48151623')).toBe('it is true, not false: [REDACTED], [REDACTED]');
 });
 
-test('Sealed outputs open for their own line and run alone', () => {
+test('outputs decrypt only for their own line and run', () => {
   const world = { redactor: createRedactor() };
   const sealed = encryptOutputs(secrets.ofOutputs, 'r1', 'db', { url: 'x' });
 
@@ -27,7 +27,7 @@ test('Sealed outputs open for their own line and run alone', () => {
   expect(decryptLineOutputs(world, secrets, { run: 'r1', spec })).toEqual({});
 });
 
-test('What was sealed under a key that the run has forgotten is nothing, and no error: its round is over (I1)', () => {
+test('outputs under a deleted run key are empty, not an error (I1)', () => {
   const world = { redactor: createRedactor() };
   const sealed = encryptOutputs(deriveRunKey(stack, 'another salt'), 'r1', 'db', { url: 'x' });
 

@@ -4,7 +4,7 @@ import { openWorkbench } from '../../../test/support/ports/workbench.ts';
 import { runKey } from '../../table/keys.ts';
 import { cancelRun } from './cancel.ts';
 
-test.each(['rolling-back', 'settling'] as const)('a run that is %s already is not stopped, and whoever wanted that is told so (P1)', async (phase) => {
+test.each(['rolling-back', 'settling'] as const)('cancelling a run that is already %s is refused (P1)', async (phase) => {
   const bench = openWorkbench('deployed');
   const run = await askedRun(bench, [{ id: 'a', things: { x: '1' } }]);
   await bench.memory.table.write(runKey(run.id), { set: { phase } }, { is: 'always' });

@@ -26,7 +26,7 @@ test('a failed run is run again as a new one, for the same commit, plan, environ
   expect(await bench.run(id)).toMatchObject({ outcome: 'failed' });
 });
 
-test('the same intake starts one retry however often it is told (I10)', async () => {
+test('a duplicate event starts only one retry (I10)', async () => {
   const bench = openWorkbench();
   const run = await bench.release(7, 'one', broken);
   const ids = [await retryRun(bench.world(), run, 'an intake'), await retryRun(bench.world(), run, 'an intake')];
@@ -34,7 +34,7 @@ test('the same intake starts one retry however often it is told (I10)', async ()
   expect(await retryRun(bench.world(), run)).not.toBe(ids[0]);
 });
 
-test('a retry judges the world: of a commit that is not the head any more nothing is applied', async () => {
+test('a retry of an outdated commit applies nothing', async () => {
   const bench = openWorkbench();
   const old = await bench.release(7, 'one', broken);
   await bench.release(7, 'two', [{ id: 'a', things: { y: '2' } }]);
@@ -44,7 +44,7 @@ test('a retry judges the world: of a commit that is not the head any more nothin
   expect(bench.provider.names()).toEqual(['y=2']);
 });
 
-test('a run that waits for an event goes on in its own next round', async () => {
+test('a waiting run resumes in its next round', async () => {
   const bench = openWorkbench();
   const run = await bench.release(7, 'one', [
     { id: 'a', things: { x: '1' } },
@@ -55,7 +55,7 @@ test('a run that waits for an event goes on in its own next round', async () => 
   expect(await bench.run(run.id)).toMatchObject({ round: 2, phase: 'preparing' });
 });
 
-test('a run that is at work, or asks, is refused with what to do', async () => {
+test('a run in progress or awaiting approval is refused with a hint', async () => {
   const bench = openWorkbench();
   bench.pull(7, 'one', one);
   const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });

@@ -12,8 +12,8 @@ const setOpen = (bench: Workbench, open: boolean): void => {
   if (pull) bench.code.pulls.set(7, { ...pull, open });
 };
 
-describe('a run judges the pull request as it is, not the event that started it (P6)', () => {
-  test('an opening that is told after the closing removes nothing and makes nothing', async () => {
+describe('a run follows the current pull request, not its event (P6)', () => {
+  test('an open event after the close changes nothing', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     setOpen(bench, false);
@@ -26,7 +26,7 @@ describe('a run judges the pull request as it is, not the event that started it 
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('a late closing of a pull request that is open again applies it [SEC-72]', async () => {
+  test('a late close event for a reopened pull request applies it [SEC-72]', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines);
     const late = await bench.event('closed', 7, 'one');
@@ -48,7 +48,7 @@ describe('a run judges the pull request as it is, not the event that started it 
     expect(unrelated).toMatchObject({ outcome: 'complete' });
   });
 
-  test('closed while the run waits for its grant: it destroys instead, or has nothing to do', async () => {
+  test('closing while the run waits for the lease turns it into a destroy or no-op', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines);
     bench.pull(7, 'two', lines);
@@ -63,7 +63,7 @@ describe('a run judges the pull request as it is, not the event that started it 
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('opened again while the closing waits for its grant: the same run applies', async () => {
+  test('reopening while the destroy waits for the lease turns it into an apply', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines);
     setOpen(bench, false);
@@ -78,11 +78,11 @@ describe('a run judges the pull request as it is, not the event that started it 
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('closed between the judgement under the lease and the first item of a scope that never was: nothing is left (I8)', async () => {
+  test('closing just before a new scope is created leaves nothing (I8)', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     await bench.event('opened', 7, 'one');
-    // Right before the scope's head is made, the pull request closes and its webhook is worked on to its end.
+    // Close the pull request and process its webhook just before the head is created.
     bench.memory.faults.before(
       (call) => call.op === 'write' && call.key.sk === 'HEAD' && 'put' in call.change,
       async () => {
@@ -99,7 +99,7 @@ describe('a run judges the pull request as it is, not the event that started it 
 });
 
 describe('a tombstone', () => {
-  test('is written before the first delete, and lifted by an apply of what is open', async () => {
+  test('is written before the first delete and cleared by an apply after reopening', async () => {
     const bench = openWorkbench();
     await bench.release(7, 'one', lines);
     let atDelete: unknown;
@@ -168,7 +168,7 @@ describe('a commit older than the one applied last (R1.45, R1.47)', () => {
     expect(asked).toEqual([]);
   });
 
-  test('of another history is no older one', async () => {
+  test('does not include commits from an unrelated history', async () => {
     const { bench, run } = await applied();
     await run('two');
     bench.code.commit(commitOf('elsewhere'), planPath, planOf([{ id: 'a', things: { a: 'x' } }]));
@@ -184,8 +184,8 @@ describe('a commit older than the one applied last (R1.45, R1.47)', () => {
   });
 });
 
-describe('a webhook that lies, signed with a stolen secret, is not believed', () => {
-  test('when it says that a fork’s pull request is none: the host says that it is, and nothing is made', async () => {
+describe('a forged webhook with a valid signature', () => {
+  test('cannot hide that a pull request is from a fork', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const pull = bench.code.pulls.get(7);
@@ -196,7 +196,7 @@ describe('a webhook that lies, signed with a stolen secret, is not believed', ()
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('when it becomes one between intake and run: the run asks again, and makes nothing', async () => {
+  test('is checked for a fork again when the run starts', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const id = await bench.event('opened', 7, 'one');
@@ -208,7 +208,7 @@ describe('a webhook that lies, signed with a stolen secret, is not believed', ()
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('when it gives a repository another id, and with it scopes of its own: no run is made', async () => {
+  test('cannot change the repository id', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     bench.code.repository = { id: '4711' };
@@ -218,7 +218,7 @@ describe('a webhook that lies, signed with a stolen secret, is not believed', ()
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('when it names another branch, after which a plan may name things: the run has the host’s [SEC-79]', async () => {
+  test('cannot change the branch name [SEC-79]', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const pullRequest = { number: 7, headSha: commitOf('one'), headBranch: 'production', fork: false };
@@ -227,7 +227,7 @@ describe('a webhook that lies, signed with a stolen secret, is not believed', ()
     expect(bench.memory.items().filter((item) => item['item'] === 'run')).toMatchObject([{ branch: 'feat-7', outcome: 'complete' }]);
   });
 
-  test('when it names another default branch, whose policy would hold: the run has the host’s', async () => {
+  test('cannot change the default branch', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     bench.code.repository = { defaultBranch: 'trunk' };

@@ -21,13 +21,13 @@ function bench({ standing, proposed, parted }: { readonly standing?: string; rea
 const said = async (files: Parameters<typeof bench>[0], run: Parameters<typeof policyChangeWarnings>[1] = onPull) =>
   (await policyChangeWarnings(bench(files), run)).map(({ code, message }) => `${code} ${message}`);
 
-describe('a pull request', () => {
-  test('that leaves the policy alone says nothing of it', async () => {
+describe('the policy warning', () => {
+  test('is absent if the pull request does not change the policy', async () => {
     expect(await said({ standing: 'version: 1\n', proposed: 'version: 1\n', parted: 'version: 1\n' })).toEqual([]);
     expect(await said({})).toEqual([]);
   });
 
-  test('whose default branch alone has changed it says nothing either', async () => {
+  test('is absent if only the default branch changed it', async () => {
     expect(await said({ standing: 'version: 1\nstack: new\n', proposed: 'version: 1\n', parted: 'version: 1\n' })).toEqual([]);
     expect(await said({ standing: 'version: 1\n' })).toEqual([]);
   });
@@ -36,18 +36,18 @@ describe('a pull request', () => {
     ['adds', { proposed: 'version: 1\n' }],
     ['changes', { standing: 'version: 1\n', parted: 'version: 1\n', proposed: 'version: 1\nstack: mine\n' }],
     ['removes', { standing: 'version: 1\n', parted: 'version: 1\n' }],
-  ])('that %s it says so', async (what, files) => {
+  ])('appears when a pull request %s the policy', async (what, files) => {
     expect(await said(files)).toEqual([`POLICY_CHANGED This pull request ${what} lockkeeper.yaml.`]);
   });
 
-  test('that would break it says how, with the place', async () => {
+  test('includes errors and their position', async () => {
     const broken = 'version: 1\nenvironmentz: {}\nstack: 7\n';
     expect(await said({ standing: 'version: 1\n', parted: 'version: 1\n', proposed: broken })).toEqual([
-      expect.stringMatching(/It has 2 mistakes, and merged like that it stops every run: 2:1 `environmentz` is not a key here/),
+      expect.stringMatching(/It has 2 errors, so merging would make every run fail: 2:1 unknown key `environmentz`/),
     ]);
   });
 
-  test('alone says it: a push is what it has become', async () => {
+  test('is absent for a push', async () => {
     expect(await said({ standing: 'version: 1\n', proposed: 'version: 1\nstack: mine\n' }, release)).toEqual([]);
   });
 });

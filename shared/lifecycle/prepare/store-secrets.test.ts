@@ -16,7 +16,7 @@ beforeEach(async () => {
 const salt = () => bench.memory.items().find(({ sk }) => sk === 'SEALED')?.['salt'];
 const sealing = written('RUN#', 'SEALED');
 
-test('a step that seals late does not take the run the key under which its lines have sealed what they saw: it comes back (P1, I1)', async () => {
+test("a delayed step is retried instead of replacing the run's key (P1, I1)", async () => {
   let standing: unknown;
   bench.memory.faults.before(sealing, async () => {
     await storeRemovalSecrets(bench.world(), run, [], []);
@@ -26,13 +26,13 @@ test('a step that seals late does not take the run the key under which its lines
   expect(salt()).toBe(standing);
 });
 
-test.each(['done', 'never'] as const)('a seal whose answer is lost (%s) is recognised as its own', async (effect) => {
+test.each(['done', 'never'] as const)('storing secrets survives a lost response (%s)', async (effect) => {
   bench.memory.faults.loseAnswer(sealing, effect);
   await storeRemovalSecrets(bench.world(), run, [], []);
   expect(salt()).toEqual(expect.any(String));
 });
 
-test('a second step of the run keeps the key of the first: what lines have sealed stays readable', async () => {
+test('a second step keeps the key, so outputs stay readable', async () => {
   await storeRemovalSecrets(bench.world(), run, [], []);
   const first = salt();
   await storeRemovalSecrets(bench.world(), run, [], []);
@@ -43,7 +43,7 @@ test.each([
   ['after the run is over', 'done', []],
   ['while it waits for an event', 'waiting', []],
   ['while its lines are at work', 'applying', ['SEALED']],
-])('a step that stood still past its claim and seals %s leaves no set behind that nobody takes away (P1, I1)', async (_when, phase, left) => {
+])('a stalled step that stores secrets %s leaves none behind (P1, I1)', async (_when, phase, left) => {
   const stale = { ...run, step: { attempt: 1, until: bench.clock.now() - 1 } };
   await bench.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { phase } }, { is: 'always' });
   const sealed = storeRemovalSecrets(bench.world(), stale, [], []);
@@ -52,7 +52,7 @@ test.each([
   expect(bench.memory.items().flatMap(({ sk }) => (sk === 'SEALED' ? [sk] : []))).toEqual(left);
 });
 
-test('within its claim a step seals without another look at its run', async () => {
+test('a step within its claim stores secrets without rereading the run', async () => {
   const before = bench.memory.itemsRead();
   await storeRemovalSecrets(bench.world(), { ...run, step: { attempt: 1, until: bench.clock.now() + 1 } }, [], []);
   expect(bench.memory.itemsRead()).toBe(before);

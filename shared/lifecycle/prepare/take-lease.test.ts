@@ -23,7 +23,7 @@ function putPlan(bench: Workbench, commit: string): void {
 }
 
 describe('while another run holds the lease (R1.43, P3)', () => {
-  test('a command that may not wait ends with whose it is and until when', async () => {
+  test('a command that may not wait fails with the holder and expiry', async () => {
     const bench = openWorkbench();
     putPlan(bench, 'one');
     await grantLease(bench.world(), scopeOf('branch-x'), 'somebody');
@@ -55,7 +55,7 @@ describe('while another run holds the lease (R1.43, P3)', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('of several that wait all end, the newest commit applied and the others superseded', async () => {
+  test('the newest waiting run is applied and the others are superseded', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const first = await bench.event('opened', 7, 'one');
@@ -83,7 +83,7 @@ describe('while another run holds the lease (R1.43, P3)', () => {
   });
 });
 
-describe('a run that dies with its lease', () => {
+describe('a run that crashes while holding the lease', () => {
   test('is taken over by the next once the lease has run out; the takeover is recorded (R1.90)', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
@@ -101,7 +101,7 @@ describe('a run that dies with its lease', () => {
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('fenced out it writes nothing more: not at the provider, not in the scope, no receipt in the chain (I9, R1.64, R1.89)', async () => {
+  test('cannot write to the provider, ledger or receipt chain once fenced out (I9, R1.64, R1.89)', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', lines);
     const old = await bench.event('opened', 7, 'one');
@@ -164,7 +164,7 @@ test('a second scope that wants a resource of the first is refused, naming the o
   expect(bench.provider.names()).toContain('a=1');
 });
 
-test('what another scope owns may be relied on as it is, and stays its own (R1.29, R1.86)', async () => {
+test('a resource of another scope can be used unchanged without a transfer (R1.29, R1.86)', async () => {
   const bench = openWorkbench();
   await bench.release(7, 'one', lines);
   const run = await bench.release(8, 'two', [{ id: 'mine', things: { a: '1' } }]);

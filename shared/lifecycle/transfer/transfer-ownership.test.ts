@@ -19,7 +19,7 @@ const lines = [
 const old = scopeOf('branch-feat-7');
 const path = (scope: string) => scopePath({ repository: repository.id, plan: 'main', environment: 'preview', scope });
 
-/** Branch `feat-7` with these lines applied from a terminal, under a scope of its own. */
+/** Applies these lines to branch `feat-7` from the CLI. */
 async function withBranch(changes: readonly object[] = lines, branch = 'feat-7'): Promise<Workbench> {
   const bench = openWorkbench();
   bench.code.tips.set(branch, commitOf('zero'));
@@ -35,7 +35,7 @@ const there = (bench: Workbench) => bench.provider.names().map((name) => name[0]
 const deletes = (bench: Workbench) => bench.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);
 
 describe('a pull request whose head branch had a scope of its own (R1.30)', () => {
-  test('takes over what that manages without a write to the provider, and its destroy removes everything once (R1.97, I8)', async () => {
+  test('takes over its resources without provider writes and destroys each once (R1.97, I8)', async () => {
     const bench = await withBranch();
     const writes = bench.provider.writes.length;
     expect((await bench.release(7, 'one', lines)).outcome).toBe('complete');
@@ -47,7 +47,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('changes what it took over as its own: fingerprints compare, and an edit outside is still found (R0.4)', async () => {
+  test('can update them and still detects drift (R0.4)', async () => {
     const bench = await withBranch();
     expect((await bench.release(7, 'one', [{ id: 'a', things: { x: '2', y: '1' } }])).outcome).toBe('complete');
     expect(bench.provider.find('x')?.value).toBe('2');
@@ -56,7 +56,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect((await bench.report(run.id)).lines[0]?.problem?.code).toBe('DRIFT_CHANGED');
   });
 
-  test('knows as adopted what the branch had adopted, and as an orphan what it no longer wants', async () => {
+  test('keeps adopted resources adopted and orphans undeclared ones', async () => {
     const bench = openWorkbench();
     bench.provider.edit('x', '1');
     bench.code.commit(commitOf('zero'), 'release.plan.yaml', planOf(lines));
@@ -69,7 +69,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect(there(bench)).toEqual(['x']);
   });
 
-  test('leaves a head that says who has it, and a chain of receipts without a gap (R1.96, I6)', async () => {
+  test('records the successor in the head and an unbroken receipt chain (R1.96, I6)', async () => {
     const bench = await withBranch();
     const run = await bench.release(7, 'one', lines);
     expect(await readHead(bench.memory.table, old)).toMatchObject({ supersededBy: { scope: 'pr-7', run: run.id, told: true } });
@@ -78,7 +78,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect(chain).not.toHaveProperty('broken');
   });
 
-  test('waits for nobody: what a busy predecessor holds is relied on, and taken over by the next run (P4)', async () => {
+  test('defers the transfer to the next run if the branch scope is busy (P4)', async () => {
     const bench = await withBranch();
     await grantLease(bench.world(), old, 'a run at work on the branch');
     expect((await bench.release(7, 'one', lines)).outcome).toBe('complete');
@@ -88,7 +88,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect([await held(bench, old), (await held(bench, scopeOf(7))).length]).toEqual([[], 3]);
   });
 
-  test('may not change what a busy predecessor holds, and a destroy leaves it there (I5)', async () => {
+  test('cannot change or destroy the resources of a busy branch scope (I5)', async () => {
     const bench = await withBranch();
     await grantLease(bench.world({ leaseTtl: 3_600_000 }), old, 'a run at work on the branch');
     const run = await bench.release(7, 'one', [{ id: 'a', things: { x: '2' } }]);
@@ -109,7 +109,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect(disagreements(bench)).toEqual([]);
   });
 
-  test('ends the run of the branch that waits, whose things are the pull request’s now (P4, I11)', async () => {
+  test('ends the waiting run of the branch (P4, I11)', async () => {
     const bench = openWorkbench('embedded', { registry: createRegistry([things as Op, step as Op]) });
     const waiting = [...lines, { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Press Invite.' }];
     bench.code.tips.set('feat-7', commitOf('zero'));
@@ -118,12 +118,12 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     await bench.quiet();
     expect((await bench.run(branch)).phase).toBe('waiting');
     const run = await bench.release(7, 'one', waiting);
-    expect(await bench.run(branch)).toMatchObject({ phase: 'done', outcome: 'superseded', problem: { message: `Run ${run.id} took its place.` } });
+    expect(await bench.run(branch)).toMatchObject({ phase: 'done', outcome: 'superseded', problem: { message: `Superseded by run ${run.id}.` } });
     expect((await readHead(bench.memory.table, old))?.openRuns).toEqual([]);
     expect((await bench.run(run.id)).phase).toBe('waiting');
   });
 
-  test('is planned as if it had it all already, and a plan takes nothing over (I4)', async () => {
+  test('is planned as the owner, without transferring anything (I4)', async () => {
     const bench = await withBranch();
     bench.pull(7, 'one', [{ id: 'a', things: { x: '2', y: '1', w: '1' } }]);
     const before = bench.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
@@ -134,7 +134,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
     expect(bench.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'))).toEqual(before);
   });
 
-  test('that is asked about first takes it over before it is planned: nothing moves under a decision (P7)', async () => {
+  test('transfers before planning if approval is required (P7)', async () => {
     const bench = await withBranch();
     bench.code.tips.set('main', commitOf('policy'));
     bench.code.commit(commitOf('policy'), 'lockkeeper.yaml', 'version: 1\nenvironments: { preview: { protected: true } }\n');
@@ -145,7 +145,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
   });
 });
 
-describe('a hand-over (P4)', () => {
+describe('an ownership transfer (P4)', () => {
   test('leaves every resource exactly one owner at each of its writes (R1.97) [MUT-17]', async () => {
     const bench = await withBranch();
     watchOwners(bench, ['x', 'y', 'z']);
@@ -173,7 +173,7 @@ describe('a hand-over (P4)', () => {
     expect([copied, late, await held(bench, old)]).toEqual([true, [], []]);
   });
 
-  test('that died between copy and claim leaves a copy, which a destroy forgets and does not delete [MUT-19]', async () => {
+  test('that crashes between copy and claim leaves a copy that a destroy only drops [MUT-19]', async () => {
     const bench = await withBranch();
     const item = bench.memory.items().find(({ pk, sk }) => pk === `SCOPE#${old}` && sk === 'LEDGER#a');
     const at = { repository: repository.id, plan: 'main', environment: 'preview', scope: 'pr-7' };
@@ -209,7 +209,7 @@ describe('nothing is inherited (R1.30)', () => {
     expect([(await held(bench, scopeOf(`branch-${branch}`))).length, await held(bench, scopeOf(7))]).toEqual([3, []]);
   });
 
-  test('by one whose head branch the host calls otherwise than the run', async () => {
+  test('when GitHub reports a different head branch than the run', async () => {
     const bench = await withBranch();
     bench.pull(7, 'one', lines);
     const id = await bench.command({ commit: 'one', intent: 'apply', pullRequest: 7, branch: 'feat-7', scope: 'pr-7' });

@@ -26,15 +26,15 @@ const plan = (lines: readonly PlannedLine[], more: Partial<PlanDocument> = {}): 
   ...more,
 });
 
-describe('two plans held against each other', () => {
-  it('are the same to the byte, or only in what they would do (R4.8)', () => {
+describe('compared plans', () => {
+  it('can be identical, or equal only in their effects (R4.8)', () => {
     const lines = [line('a', [update('r', '1')])];
     expect(comparePlans(plan(lines), plan(lines))).toMatchObject({ same: true, sameEffects: true, head: [], state: [], resources: [], told: [] });
     const moved = comparePlans(plan(lines), plan(lines, { state: [{ line: 'a', version: '2' }], commit: 'two' }));
     expect(moved).toMatchObject({ same: false, sameEffects: true, head: ['commit'], state: [{ line: 'a', what: 'changed' }], resources: [] });
   });
 
-  it('name each resource with what is done to it in either, and a value that moved under the same action (R4.9, R4.10)', () => {
+  it('list differing actions and values by resource (R4.9, R4.10)', () => {
     const replace: Effect = { ...update('s', '1'), action: 'replace', order: ['delete', 'create'] };
     const earlier = plan([line('a', [update('r', '1'), update('s', '1'), update('gone', '1')])]);
     const later = plan([line('a', [update('r', '2'), replace, update('new', '1')])]);
@@ -46,7 +46,7 @@ describe('two plans held against each other', () => {
     ]);
   });
 
-  it('say where something else is told: lines of the ledger, drift, what is kept, warnings', () => {
+  it('list differences in ledger lines, drift, kept resources and warnings', () => {
     const earlier = plan([line('a', [], { ignored: ['value'] }), line('b', [])], { state: [{ line: 'old', version: '1' }], warnings: ['SECRET_SHORT'] });
     const later = plan([line('a', []), line('b', [], { drift: [{ kind: 'missing', resource: 'r' }] })]);
     expect(comparePlans(earlier, later)).toMatchObject({

@@ -25,7 +25,7 @@ const plan = (lines: Record<string, readonly Effect[]>): PlanDocument => ({
 const mac = (text: string) => ({ key: 'k', mac: text });
 
 describe('two plans', () => {
-  test('that would do the same differ in nothing', () => {
+  test('with the same effects do not differ', () => {
     const lines = { a: [effect('x', { after: mac('1') }), effect('{b.url}', { waitsFor: ['b.url'] })], b: [effect('y')] };
     expect(findPlanDifferences(plan(lines), plan(lines))).toEqual([]);
   });
@@ -57,13 +57,13 @@ describe('two plans', () => {
       ['comment', 'note'],
     ],
     ['another output that is waited for', { paths: [{ path: 'value', waitsFor: 'a.url' }] }, { paths: [{ path: 'value', waitsFor: 'b.url' }] }, ['value']],
-  ])('do not differ where the same is done with %s: that has moved (R4.10, R4.13)', (_, before, after, paths) => {
+  ])('report a changed value, not a different action, for %s (R4.10, R4.13)', (_, before, after, paths) => {
     const [one, other] = [plan({ a: [effect('x', before)] }), plan({ a: [effect('x', after)] })];
     expect(findPlanDifferences(one, other)).toEqual([]);
     expect(findChangedValues(one, other)).toEqual([{ address: effect('x').address, paths }]);
   });
 
-  test('differ in a look at what somebody else has, and not in what is left as it is (R4.9)', () => {
+  test('differ in reads of foreign resources, but not in unchanged ones (R4.9)', () => {
     const look = effect('x', { action: 'read' });
     expect(findPlanDifferences(plan({ a: [] }), plan({ a: [look] }))).toEqual([{ line: 'a', resource: 'x', what: 'new' }]);
     const asItIs = effect('x', { action: 'no-op' });
@@ -77,11 +77,11 @@ describe('two plans', () => {
     expect(findPlanDifferences(twice, plan({ b: [effect('x', { action: 'create' })] }))).toEqual([{ line: 'b', resource: 'x', what: 'changed' }]);
   });
 
-  test('say the same whatever line would do it: the address alone counts (R4.9)', () => {
+  test('are compared by address, not by line (R4.9)', () => {
     expect(findPlanDifferences(plan({ a: [effect('x')] }), plan({ b: [effect('x')] }))).toEqual([]);
   });
 
-  test('differ in what has no name yet', () => {
+  test('differ in resources with pending names', () => {
     const [one, other] = [effect('{b.url}', { waitsFor: ['b.url'] }), effect('{c.url}', { waitsFor: ['c.url'] })];
     expect(findPlanDifferences(plan({ a: [one] }), plan({ a: [other] }))).toEqual([
       { line: 'a', resource: '{c.url}', what: 'new' },

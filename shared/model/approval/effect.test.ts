@@ -26,7 +26,7 @@ describe('an effect is among the approved ones (I7, P7)', () => {
   ]);
 
   test('when it is one of them', () => expect(isAmong(known, [create('other'), known])).toBe(true));
-  test('when there is none left to have', () => expect(isAmong([], known)).toBe(true));
+  test('when there are no effects left', () => expect(isAmong([], known)).toBe(true));
 
   test.each<[string, Effect]>([
     ['a path more', update([...known.paths, { path: 'c', after: of('3') }])],
@@ -48,11 +48,11 @@ describe('an effect that waited for an output', () => {
   ]);
   const filled = (value: string, more: readonly PathEffect[] = waited.paths.slice(1)) => update([{ path: 'a', before: of('0'), after: of(value) }, ...more]);
 
-  test('covers exactly the value that output came to', () => {
+  test('covers exactly the resolved value', () => {
     expect(isAmong(filled('seven'), waited)).toBe(true);
     expect(isAmong(filled('eight'), waited)).toBe(false);
   });
-  test('covers less of itself: what is missing is satisfied', () => expect(isAmong(filled('seven', []), waited)).toBe(true));
+  test('covers a subset of its paths', () => expect(isAmong(filled('seven', []), waited)).toBe(true));
   test('covers no other path', () => {
     expect(isAmong(filled('seven', [{ path: 'domain', after: of('2') }]), waited)).toBe(false);
     expect(isAmong(update([{ path: 'a', before: of('0'), after: of('seven') }, ...waited.paths.slice(1), { path: 'c', after: of('3') }]), waited)).toBe(false);
@@ -62,22 +62,22 @@ describe('an effect that waited for an output', () => {
     const other = update([{ path: 'a', waitsFor: 'z.url' }]);
     expect(isAmong(update([{ path: 'a', after: of('seven') }]), other)).toBe(false);
   });
-  test('covers nothing that still waits, not even itself: it would be written without a value', () => expect(isAmong(waited, waited)).toBe(false));
+  test('never covers a pending effect, which would be written without a value', () => expect(isAmong(waited, waited)).toBe(false));
 });
 
 describe('an effect whose name waited for an output', () => {
   const unnamed = (key: string, waitsFor: readonly string[] = ['a.id']) => create(key, { waitsFor });
 
-  test('covers the name that comes of putting the output in', () => {
+  test('covers the resolved name', () => {
     expect(isAmong(create('thing:seven-k'), unnamed('thing:{a.id}-k'))).toBe(true);
     expect(isAmong(create('thing:eight-k'), unnamed('thing:{a.id}-k'))).toBe(false);
     expect(isAmong(create('thing:seven-other'), unnamed('thing:{a.id}-k'))).toBe(false);
   });
-  test('is not misled by an output that looks like another’s mark, or by quotes', () => {
+  test('is not confused by quotes or outputs that look like placeholders', () => {
     expect(isAmong(create('"{a.id}"-seven'), unnamed('{a.quoted}-{a.id}', ['a.id', 'a.quoted']))).toBe(true);
     expect(isAmong(create('"seven"-seven'), unnamed('{a.quoted}-{a.id}', ['a.id', 'a.quoted']))).toBe(false);
   });
-  test('covers one resource, not as many as come', () => {
+  test('covers only one resource', () => {
     const one = create('thing:seven-k');
     expect(isAmong([one, one], unnamed('thing:{a.id}-k'))).toBe(false);
     expect(isAmong([one, create('p'), create('q')], unnamed('thing:{a.id}-k'))).toBe(false);
@@ -86,7 +86,7 @@ describe('an effect whose name waited for an output', () => {
   test('covers no other value: a secret rotated meanwhile is another effect', () => {
     expect(isAmong(create('thing:seven-k', { paths: [{ path: 'value', after: of('rotated') }] }), unnamed('thing:{a.id}-k'))).toBe(false);
   });
-  test('covers no update of what turned out to be there', () => {
+  test('does not cover an update of an existing resource', () => {
     expect(isAmong(create('thing:seven-k', { action: 'update', before: of('was') }), unnamed('thing:{a.id}-k'))).toBe(false);
   });
 });

@@ -13,7 +13,7 @@ const effect = (name: string, action: Effect['action'] = 'update'): Effect => ({
   waitsFor: [],
 });
 
-test('what a box stands for has the digest that a plan of the same effects has, whatever order they are told in', async () => {
+test('a checkbox has the same digest as a plan with its effects, in any order', async () => {
   const objects = memoryObjects(manualClock()).objects;
   const digest = await storeEffects(objects, [
     { id: 'b', effects: [effect('z'), effect('a')] },
@@ -28,11 +28,11 @@ test('what a box stands for has the digest that a plan of the same effects has, 
   expect(await findEffects(objects, digest as string)).toEqual(lines.map(({ id, effects }) => ({ id, effects })));
 });
 
-test('nothing to write is nothing to tick', async () => {
+test('there is no checkbox without writes', async () => {
   expect(await storeEffects(memoryObjects(manualClock()).objects, [{ id: 'a', effects: [effect('x', 'no-op'), effect('y', 'read')] }])).toBeUndefined();
 });
 
-test('what is gone or has other content than its name says binds nothing', async () => {
+test('a missing or altered document is refused', async () => {
   const objects = memoryObjects(manualClock()).objects;
   const digest = (await storeEffects(objects, [{ id: 'a', effects: [effect('x')] }])) as string;
   const key = `plans/effects/${digest}.json`;

@@ -36,7 +36,7 @@ const plan: PlanDocument = {
   ],
 };
 
-test('the bytes of format 1, and their digests, are these', () => {
+test('format 1 has stable bytes and digests', () => {
   expect(canonicalJson(plan)).toBe(
     [
       `{"commit":"${'c'.repeat(40)}","environment":"production","format":1,"lines":[`,
@@ -78,7 +78,7 @@ const whole: PlanDocument = {
   ],
 };
 
-test('the bytes of format 2, and their digests, are these', () => {
+test('format 2 has stable bytes and digests', () => {
   const address = (name: string) => `[\\"neon\\",[[\\"project\\",\\"p-1\\"]],\\"branch:${name}\\"]`;
   const mac = (digit: string) => `{"key":"0a1b2c3d","mac":"${digit.repeat(64)}"}`;
   expect(canonicalJson(whole)).toBe(
@@ -107,14 +107,14 @@ describe('the digest of the effects', () => {
     expect(digest(signIn, db)).toBe(effectsDigest(plan));
     expect(digest(db, site, signIn, { ...site, id: 'more' })).toBe(effectsDigest(plan));
   });
-  test('does not change with what was looked at and is as it is to be; a thing that is read counts', () => {
+  test('ignores unchanged resources but includes reads', () => {
     const line = whole.lines[0] as PlanDocument['lines'][0];
     const without = (action: string) => effectsDigest({ lines: [{ ...line, effects: line.effects.filter((effect) => effect.action !== action) }] });
     expect(without('no-op')).toBe(effectsDigest(whole));
     expect(without('read')).not.toBe(effectsDigest(whole));
   });
   test('changes when another line would have the effect', () => expect(digest({ ...db, id: 'base' }, signIn)).not.toBe(effectsDigest(plan)));
-  test('changes with what is waited for', () => {
+  test('changes with pending references', () => {
     const other = { ...waited, paths: [{ path: 'url', waitsFor: 'site.other' }] };
     expect(digest(db, { ...signIn, effects: [other] })).not.toBe(effectsDigest(plan));
   });
@@ -149,7 +149,7 @@ describe('a stored plan', () => {
   });
 });
 
-describe('the state that was planned over (I12, P7)', () => {
+describe('the ledger state at planning time (I12, P7)', () => {
   const line = (id: string, version: string, lastRun: string, entries = 1): LedgerLine =>
     ({ line: id, version, lastRun, entries: Array.from({ length: entries }, () => ({})), needs: [], fence: 1 }) as unknown as LedgerLine;
   const holds = (...ledger: LedgerLine[]) => isLedgerUnchanged([{ line: 'a', version: '1' }], ledger, 'ours');

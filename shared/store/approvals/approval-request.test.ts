@@ -19,7 +19,7 @@ async function opened() {
   return { memory, writer };
 }
 
-test('a token of an earlier entry takes no later one’s place (P7) [MUT-15]', async () => {
+test('an earlier task token never replaces a later one (P7) [MUT-15]', async () => {
   const { writer } = await opened();
   const at = (second: number, retry: number) => `2026-01-01T00:00:0${second}.000Z#${retry}`;
   await storeToken(writer, question, 'later', at(2, 0));
@@ -27,7 +27,7 @@ test('a token of an earlier entry takes no later one’s place (P7) [MUT-15]', a
   expect(await storeToken(writer, question, 'retried', at(2, 1))).toMatchObject({ token: 'retried' });
 });
 
-test('a question is opened once, and closed for good: a step that comes late opens it no more', async () => {
+test('a delayed step cannot reopen a closed request', async () => {
   const { memory, writer } = await opened();
   await closeApprovalRequest(writer, question);
   await openApprovalRequest(writer, question, { repository: '7', environment: 'production', scope: 'main' });

@@ -17,7 +17,7 @@ function opened() {
 const said = async (table: ReturnType<typeof opened>['memory']['table']) =>
   (await readDecisions(table, question)).map(({ verdict, person, at }) => [person.name, verdict, at]);
 
-test('a person answers a question once: the same again changes nothing, and one who rejected approves no more', async () => {
+test('a repeated decision changes nothing, and a rejection is final', async () => {
   const { memory, writer } = opened();
   await recordDecision(writer, question, by('kim', 'approve', 1));
   expect(await recordDecision(writer, question, by('kim', 'approve', 2))).toMatchObject({ verdict: 'approve', at: at(1) });
@@ -29,7 +29,7 @@ test('a person answers a question once: the same again changes nothing, and one 
   ]);
 });
 
-test('one person is one, whatever they answer through: the newer way in stands, and a rejection ends it', async () => {
+test('a user has one decision across channels: the newer wins unless the older is a rejection', async () => {
   const { memory, writer } = opened();
   const through = (way: 'aws' | 'github', verdict: Decision['verdict'], second: number, name = 'kim'): Decision => ({
     verdict,
@@ -45,7 +45,7 @@ test('one person is one, whatever they answer through: the newer way in stands, 
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(3)]]);
 });
 
-test('an approval under a principal of nobody’s does not stand in the way of the person’s own', async () => {
+test('an approval from an unmapped principal does not block the real user', async () => {
   const { memory, writer } = opened();
   const under = (user: string, second: number): Decision => ({
     verdict: 'approve',
@@ -58,22 +58,19 @@ test('an approval under a principal of nobody’s does not stand in the way of t
   expect(await readDecisions(memory.table, question)).toEqual([under('kim', 2)]);
 });
 
-test.each(['approve', 'reject'] as const)(
-  'a rejection under a principal of nobody’s, once it is judged, does not stand in the way of the person’s own (%s)',
-  async (verdict) => {
-    const { memory, writer } = opened();
-    const under = (user: string, says: Decision['verdict'], second: number): Decision => ({
-      verdict: says,
-      person: { name: 'kim', through: 'aws', principal: `arn:aws:iam::111122223333:user/${user}` },
-      at: at(second),
-    });
-    await recordDecision(writer, question, under('stranger', 'reject', 1));
-    expect(await recordDecision(writer, question, under('kim', verdict, 2))).toMatchObject(under('stranger', 'reject', 1));
-    await markDecisionIgnored(writer, question, under('stranger', 'reject', 1), 'mapped to nobody');
-    expect(await recordDecision(writer, question, under('kim', verdict, 3))).toEqual(under('kim', verdict, 3));
-    expect(await readDecisions(memory.table, question)).toEqual([under('kim', verdict, 3)]);
-  },
-);
+test.each(['approve', 'reject'] as const)('an ignored rejection from an unmapped principal does not block the real user (%s)', async (verdict) => {
+  const { memory, writer } = opened();
+  const under = (user: string, says: Decision['verdict'], second: number): Decision => ({
+    verdict: says,
+    person: { name: 'kim', through: 'aws', principal: `arn:aws:iam::111122223333:user/${user}` },
+    at: at(second),
+  });
+  await recordDecision(writer, question, under('stranger', 'reject', 1));
+  expect(await recordDecision(writer, question, under('kim', verdict, 2))).toMatchObject(under('stranger', 'reject', 1));
+  await markDecisionIgnored(writer, question, under('stranger', 'reject', 1), 'mapped to nobody');
+  expect(await recordDecision(writer, question, under('kim', verdict, 3))).toEqual(under('kim', verdict, 3));
+  expect(await readDecisions(memory.table, question)).toEqual([under('kim', verdict, 3)]);
+});
 
 test.each([
   ['approve', 1, 'withdrawn'],
@@ -81,7 +78,7 @@ test.each([
   ['approve', 3, 'later'],
   ['reject', 3, 'withdrawn'],
   ['reject', 4, 'later'],
-] as const)('%s at second %i: a word that is told late takes back what was given before it, and nothing newer (%s)', async (verdict, second, became) => {
+] as const)('%s at second %i: a delayed withdrawal affects only earlier decisions (%s)', async (verdict, second, became) => {
   const { memory, writer } = opened();
   const given = by('kim', verdict, second);
   await recordDecision(writer, question, given);
@@ -89,14 +86,14 @@ test.each([
   expect(await readDecisions(memory.table, question)).toEqual(became === 'later' ? [given] : []);
 });
 
-test('an approval can be taken back (P7)', async () => {
+test('an approval can be withdrawn (P7)', async () => {
   const { memory, writer } = opened();
   await recordDecision(writer, question, by('kim', 'approve', 1));
   expect(await recordDecision(writer, question, by('kim', 'reject', 2))).toMatchObject({ verdict: 'reject' });
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(2)]]);
 });
 
-test.each(['done', 'never'] as const)('an answer that is lost is written once (%s)', async (effect) => {
+test.each(['done', 'never'] as const)('a decision is written once despite a lost response (%s)', async (effect) => {
   const { memory, writer } = opened();
   memory.faults.loseAnswer((call) => call.op === 'write', effect);
   expect(await recordDecision(writer, question, by('kim', 'approve', 1))).toMatchObject({ verdict: 'approve' });
@@ -109,7 +106,7 @@ test.each([
   ['digest', { ...question, digest: 'e'.repeat(64) }],
   ['run', { ...question, run: 'other' }],
   ['number of the question', { ...question, q: 2 }],
-])('a decision belongs to one question: another %s has none [MUT-14]', async (_, other) => {
+])('a decision does not apply to another %s [MUT-14]', async (_, other) => {
   const { memory, writer } = opened();
   await recordDecision(writer, question, by('kim', 'approve'));
   expect(await readDecisions(memory.table, other)).toEqual([]);
@@ -119,7 +116,7 @@ test.each([
   ['a word that is no verdict', { verdict: 'maybe', person: { name: 'kim', through: 'machine' }, at: at(1) }],
   ['nobody', { verdict: 'approve', at: at(1) }],
   ['another way in', { verdict: 'approve', person: { name: 'kim', through: 'telepathy' }, at: at(1) }],
-])('what somebody wrote there that is no decision is left out: %s [SEC-110]', async (_, item) => {
+])('an invalid decision item is skipped: %s [SEC-110]', async (_, item) => {
   const { memory, writer } = opened();
   const key = decisionKey(question.digest, question.run, question.q, 'machine:forged');
   await memory.table.write(key, { put: { format: 1, ...item } }, { is: 'always' });
@@ -127,14 +124,14 @@ test.each([
   expect((await readDecisions(memory.table, question)).map(({ person }) => person.name)).toEqual(['kim']);
 });
 
-test('a decision of a newer format stops whoever cannot read it: it may be a rejection', async () => {
+test('a decision in a newer format is an error, since it may be a rejection', async () => {
   const { memory } = opened();
   const key = decisionKey(question.digest, question.run, question.q, 'slack:mona');
   await memory.table.write(key, { put: { format: 4, no: true } }, { is: 'always' });
   await expect(readDecisions(memory.table, question)).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
 });
 
-test('why a decision does not count is news once', async () => {
+test('an ignored decision is reported once', async () => {
   const { memory, writer } = opened();
   await recordDecision(writer, question, by('kim', 'approve'));
   const [decision] = (await readDecisions(memory.table, question)) as [Decision];
@@ -145,7 +142,7 @@ test('why a decision does not count is news once', async () => {
   expect(await markDecisionIgnored(writer, question, noted, 'for another reason')).toBe(true);
 });
 
-test('why an answer does not count is not noted beside the one that took its place', async () => {
+test('marking a decision as ignored does not affect its replacement', async () => {
   const { memory, writer } = opened();
   await recordDecision(writer, question, by('kim', 'approve', 1));
   const [judged] = (await readDecisions(memory.table, question)) as [Decision];
@@ -154,7 +151,7 @@ test('why an answer does not count is not noted beside the one that took its pla
   expect((await readDecisions(memory.table, question))[0]?.ignored).toBeUndefined();
 });
 
-test('what a later step is sure of is not freed by an earlier one (P7)', async () => {
+test('an earlier step cannot release a decision that a later step consumed (P7)', async () => {
   const { memory, writer } = opened();
   const mine = by('kim', 'approve', 1);
   await recordDecision(writer, question, mine);

@@ -9,7 +9,7 @@ import { findPlan } from './find-plan.ts';
 
 type Asking = Run & { readonly question: NonNullable<Run['question']> };
 
-/** A run for production that asks. */
+/** A production run waiting for approval. */
 async function asking(bench: Workbench, commit = 'one', scope = 'main'): Promise<Asking> {
   bench.pull(7, commit, [{ id: 'a', things: { [`x-${commit}`]: '1' } }]);
   const id = await bench.command({ commit, environment: 'production', scope });
@@ -19,7 +19,7 @@ async function asking(bench: Workbench, commit = 'one', scope = 'main'): Promise
 
 const code = (name: string) => ({ problem: { code: name } });
 
-it('a plan is found by its digest or twelve digits of it, with who asked about it and what was shown', async () => {
+it('finds a plan, its run and its values by digest or 12-digit prefix', async () => {
   const bench = openWorkbench();
   const { id, question } = await asking(bench);
   for (const wanted of [question.digest, question.digest.slice(0, 12).toUpperCase()]) {
@@ -29,7 +29,7 @@ it('a plan is found by its digest or twelve digits of it, with who asked about i
   }
 });
 
-it('one whose question is over is found by its run, and shown as it was asked', async () => {
+it('finds the plan of a closed request through its run', async () => {
   const bench = openWorkbench();
   const { question } = await asking(bench);
   await bench.sweep(25 * 60);
@@ -37,14 +37,14 @@ it('one whose question is over is found by its run, and shown as it was asked', 
   expect(found).toMatchObject({ questions: [{ state: 'closed' }], shown: { status: 'awaiting' } });
 });
 
-it('one that an earlier version asked about has no values to show', async () => {
+it('a plan from an earlier version has no values to show', async () => {
   const bench = openWorkbench();
   const { id, question } = await asking(bench);
   await bench.memory.table.write(approvalRequestKey(question.digest, id, 1), { set: {}, remove: ['report'] }, { is: 'always' });
   expect(await findPlan(bench.world(), repository.id, question.digest)).not.toHaveProperty('shown');
 });
 
-it('several that begin alike are not guessed between: USAGE', async () => {
+it('an ambiguous prefix gives USAGE', async () => {
   const bench = openWorkbench();
   const first = await asking(bench);
   const other = await asking(bench, 'two', 'branch-y');
@@ -55,7 +55,7 @@ it('several that begin alike are not guessed between: USAGE', async () => {
   await expect(findPlan(bench.world(), repository.id, digest.slice(0, 12))).rejects.toMatchObject(code('USAGE'));
 });
 
-it('one that nobody was asked about, or that is another repository’s, is not there: NOT_FOUND', async () => {
+it('an unknown plan or one from another repository gives NOT_FOUND', async () => {
   const bench = openWorkbench();
   const { question } = await asking(bench);
   for (const wanted of ['f'.repeat(12), 'f'.repeat(64)]) await expect(findPlan(bench.world(), repository.id, wanted)).rejects.toMatchObject(code('NOT_FOUND'));
@@ -63,7 +63,7 @@ it('one that nobody was asked about, or that is another repository’s, is not t
   await expect(findPlan(bench.world(), repository.id, 'main')).rejects.toMatchObject(code('USAGE'));
 });
 
-it('one of a newer format is left to newer code, and one that is gone or changed is shown to nobody', async () => {
+it('a newer, missing or altered plan is not shown', async () => {
   const bench = openWorkbench();
   const { id, question } = await asking(bench);
   const found = await findPlan(bench.world(), repository.id, question.digest);

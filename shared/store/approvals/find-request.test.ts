@@ -11,7 +11,7 @@ import { findPendingApproval, findPreviousDecision, listPendingApprovals } from 
 
 const kim = { name: 'kim', through: 'machine' as const };
 
-/** A run for production that asks. */
+/** A production run waiting for approval. */
 async function asking(bench: Workbench, commit = 'one', scope = 'main'): Promise<Run & { question: NonNullable<Run['question']> }> {
   bench.pull(7, commit, [{ id: 'a', things: { [`x-${commit}`]: '1' } }]);
   const id = await bench.command({ commit, environment: 'production', scope });
@@ -29,11 +29,11 @@ it('is found by its digest, or by twelve digits or more of it, in either case', 
   }
 });
 
-it.each(['', 'abc', 'a'.repeat(11), `${'a'.repeat(64)}b`, 'not hexadecimal!', '../../../etc/passwd'])('%j names no question: USAGE', async (wanted) => {
+it.each(['', 'abc', 'a'.repeat(11), `${'a'.repeat(64)}b`, 'not hexadecimal!', '../../../etc/passwd'])('%j is not a digest: USAGE', async (wanted) => {
   await expect(findPendingApproval(openWorkbench().world(), repository.id, wanted)).rejects.toMatchObject(problem('USAGE', 'at least the first 12'));
 });
 
-it('several that begin so are told apart by their runs: USAGE', async () => {
+it('an ambiguous prefix lists the runs: USAGE', async () => {
   const bench = openWorkbench();
   const first = await asking(bench, 'one', 'main');
   const other = await asking(bench, 'two', 'branch-y');
@@ -41,32 +41,36 @@ it('several that begin so are told apart by their runs: USAGE', async () => {
   const address = { repository: repository.id, environment: 'production', scope: 'branch-y' };
   await bench.memory.table.write(runKey(other.id), { set: { question: { ...other.question, digest } } }, { is: 'always' });
   await openApprovalRequest(bench.world(), { run: other.id, q: 1, digest, askedAt: '2026-01-01T00:00:00.000Z', expiresAt: other.question.expiresAt }, address);
-  const both = problem('USAGE', '2 open questions begin with', first.id.slice(0, 12), '|', other.id.slice(0, 12));
+  const both = problem('USAGE', '2 plans waiting for approval begin with', `(?=.*${first.id.slice(0, 12)})(?=.*${other.id.slice(0, 12)})`);
   await expect(findPendingApproval(bench.world(), repository.id, digest.slice(0, 12))).rejects.toMatchObject(both);
   expect(await findPendingApproval(bench.world(), repository.id, first.question.digest.slice(0, 20))).toMatchObject({ run: { id: first.id } });
 });
 
-it('one that nobody has asked is unknown, and what is open is named', async () => {
+it('an unknown digest lists the open requests', async () => {
   const bench = openWorkbench();
-  await expect(findPendingApproval(bench.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(problem('QUESTION_UNKNOWN', 'None is open'));
+  await expect(findPendingApproval(bench.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(
+    problem('QUESTION_UNKNOWN', 'No plans are waiting for approval'),
+  );
   const { question } = await asking(bench);
   const wanted = problem('QUESTION_UNKNOWN', question.digest.slice(0, 12), 'production, main');
   await expect(findPendingApproval(bench.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(wanted);
-  await expect(findPendingApproval(bench.world(), 'another repository', question.digest)).rejects.toMatchObject(problem('QUESTION_UNKNOWN', 'None is open'));
+  await expect(findPendingApproval(bench.world(), 'another repository', question.digest)).rejects.toMatchObject(
+    problem('QUESTION_UNKNOWN', 'No plans are waiting for approval'),
+  );
 });
 
-it('a run’s id in the place of a digest is told apart, and so is a digest in the place of a run’s id', async () => {
+it('explains a mix-up of run id and digest', async () => {
   const bench = openWorkbench();
   const { id, question } = await asking(bench);
   const short = question.digest.slice(0, 12);
   await expect(findPendingApproval(bench.world(), repository.id, id.slice(0, 12))).rejects.toMatchObject(
-    problem('QUESTION_UNKNOWN', 'is a run and not a plan', short),
+    problem('QUESTION_UNKNOWN', 'is a run id, not a plan digest', short),
   );
-  await expect(findRun(bench.world(), repository.id, short)).rejects.toMatchObject(problem('NOT_FOUND', 'It is a plan, that of run', id.slice(0, 12)));
-  await expect(findRun(bench.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(problem('NOT_FOUND', 'There is no run'));
+  await expect(findRun(bench.world(), repository.id, short)).rejects.toMatchObject(problem('NOT_FOUND', 'That is the plan digest of run', id.slice(0, 12)));
+  await expect(findRun(bench.world(), repository.id, 'f'.repeat(12))).rejects.toMatchObject(problem('NOT_FOUND', 'was not found'));
 });
 
-it('one that is not open any more tells what became of it: rejected, expired, or asked anew', async () => {
+it('a closed request reports whether it was rejected, expired or replaced', async () => {
   const bench = openWorkbench();
   const rejected = await asking(bench, 'one', 'main');
   await submitDecision(bench.world(), rejected, rejected.question, { verdict: 'reject', person: kim });
@@ -83,7 +87,7 @@ it('one that is not open any more tells what became of it: rejected, expired, or
   expect(rejected.commit).toBe(commitOf('one'));
 });
 
-it('an answer that was given before is known by who gave it', async () => {
+it('finds an earlier decision by the same user', async () => {
   const bench = openWorkbench();
   const run = await asking(bench);
   const approval = { verdict: 'approve', person: kim } as const;
@@ -97,7 +101,7 @@ it('an answer that was given before is known by who gave it', async () => {
   expect(await findPreviousDecision(bench.world(), repository.id, prefix, { person: { ...kim, name: 'lou' } })).toBeUndefined();
 });
 
-it('a plan that was rejected, asked about again and applied was approved: what was said to the older run says nothing of the newer', async () => {
+it('the rejection of an older run does not affect a newer approval of the same plan', async () => {
   const bench = openWorkbench();
   const first = await asking(bench);
   await submitDecision(bench.world(), first, first.question, { verdict: 'reject', person: kim });
@@ -114,7 +118,7 @@ it('a plan that was rejected, asked about again and applied was approved: what w
   expect(await findPreviousDecision(bench.world(), repository.id, prefix, { person: { ...kim, name: 'lou' } })).toBeUndefined();
 });
 
-it.each(['rejected', 'expired'] as const)('whoever answers one that was %s is told how it is asked again', async (end) => {
+it.each(['rejected', 'expired'] as const)('deciding a request that was %s explains how to request again', async (end) => {
   const bench = openWorkbench();
   const run = await asking(bench);
   if (end === 'rejected') await submitDecision(bench.world(), run, run.question, { verdict: 'reject', person: kim });
@@ -124,7 +128,7 @@ it.each(['rejected', 'expired'] as const)('whoever answers one that was %s is to
   });
 });
 
-it('whoever answers one whose place another run took is told which', async () => {
+it('deciding a superseded request names the newer run', async () => {
   const bench = openWorkbench();
   const first = await asking(bench);
   bench.clock.advance(1000);

@@ -7,7 +7,7 @@ import { oldestApprovalRequestSeconds } from './oldest-request.ts';
 const now = Date.parse('2026-03-01T12:00:00Z');
 const clock = { now: () => now };
 
-/** A table of parked runs, each with its question: asked that many seconds ago, open or not. */
+/** Waiting runs whose requests are `ago` seconds old. */
 async function parked(...questions: { readonly run: string; readonly ago: number; readonly state?: 'open' | 'closed' }[]) {
   const { table } = memoryTable();
   for (const { run, ago, state = 'open' } of questions) {
@@ -22,21 +22,21 @@ async function parked(...questions: { readonly run: string; readonly ago: number
   return { table, clock };
 }
 
-it('is the age of the one that was asked first', async () => {
+it('returns the age of the oldest request', async () => {
   expect(await oldestApprovalRequestSeconds(await parked({ run: 'a', ago: 60 }, { run: 'b', ago: 7200 }, { run: 'c', ago: 5 }))).toBe(7200);
 });
 
-it('is 0 where nothing is asked, so that the alarm sees it end', async () => {
+it('returns 0 without requests, so that the alarm clears', async () => {
   expect(await oldestApprovalRequestSeconds(await parked())).toBe(0);
 });
 
-it('leaves out a question that is answered and whose run has not gone on yet, and one that is not written yet', async () => {
+it('skips closed and unwritten requests', async () => {
   const world = await parked({ run: 'a', ago: 7200, state: 'closed' }, { run: 'b', ago: 10 });
   await world.table.write(runKey('c'), { put: { id: 'c', status: 'awaiting', since: '2026-03-02T00:00:00.000Z', question: { q: 1, digest: 'none' } } }, absent);
   expect(await oldestApprovalRequestSeconds(world)).toBe(10);
 });
 
-it('leaves out an item of another kind that says it waits', async () => {
+it('skips other item types', async () => {
   const world = await parked({ run: 'a', ago: 10 });
   await world.table.write(runKey('intruder'), { put: { id: 'intruder', status: 'awaiting', since: '2026-03-02T00:00:00.000Z' } }, absent);
   expect(await oldestApprovalRequestSeconds(world)).toBe(10);

@@ -13,13 +13,13 @@ const line = (id: string, after: Side, path = 'value', key = 'thing:x'): LineRep
   outputs: {},
 });
 
-describe('values in clear of two plans in a row', () => {
-  it('are told with both where they moved', () => {
+describe('literal values of consecutive plans', () => {
+  it('are both shown when they differ', () => {
     const moved = { line: 'a', label: 'thing:x', path: 'value', before: literal('one'), after: literal('two') };
     expect(changedLiterals([line('a', literal('one'))], [line('a', literal('two'))])).toEqual([moved]);
   });
 
-  it('are told where only one of them is in clear, and the other by what stands for it', () => {
+  it('are shown with a placeholder when only one is literal', () => {
     const secret: Side = { state: 'secret', ref: 'env://KEY' };
     expect(changedLiterals([line('a', literal('one'))], [line('a', secret)])).toMatchObject([{ before: literal('one'), after: secret }]);
     expect(changedLiterals([line('a', secret)], [line('a', literal('one'))])).toMatchObject([{ before: secret, after: literal('one') }]);
@@ -30,9 +30,9 @@ describe('values in clear of two plans in a row', () => {
     ['stand in another line', line('b', literal('two'))],
     ['are of another resource', line('a', literal('two'), 'value', 'thing:y')],
     ['are another attribute', line('a', literal('two'), 'other')],
-  ])('are not told where they %s', (_what, now) => expect(changedLiterals([line('a', literal('one'))], [now])).toEqual([]));
+  ])('are omitted when they %s', (_what, now) => expect(changedLiterals([line('a', literal('one'))], [now])).toEqual([]));
 
-  it('are never told of what was sensitive in both', () => {
+  it('are omitted when both are sensitive', () => {
     expect(changedLiterals([line('a', { state: 'sensitive' })], [line('a', { state: 'sensitive', ref: 'b.url' })])).toEqual([]);
   });
 });

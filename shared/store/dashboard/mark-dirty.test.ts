@@ -3,7 +3,7 @@ import { repository } from '../../../test/support/ports/workbench.ts';
 import { benchWithBoard, issueNow, pushed } from '../../reporting/dashboard/dashboard-bench.fixture.ts';
 import { markDashboardDirty } from './mark-dirty.ts';
 
-test('a mark that comes while the writer takes the one before it away has the body written all the same', async () => {
+test('a mark set while the previous one is cleared still triggers a write', async () => {
   const bench = benchWithBoard();
   await pushed(bench, 'one', [{ id: 'a', things: { x: '1' } }]);
   await markDashboardDirty(bench.world(), repository);
@@ -19,7 +19,7 @@ test('a mark that comes while the writer takes the one before it away has the bo
   expect(issueNow(bench).dirty).toBeUndefined();
 });
 
-test('marks that gather send one message', async () => {
+test('several marks send one message', async () => {
   const bench = benchWithBoard();
   await pushed(bench, 'one', [{ id: 'a', things: { x: '1' } }]);
   for (let times = 0; times < 3; times += 1) await markDashboardDirty(bench.world(), repository);

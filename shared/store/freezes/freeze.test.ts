@@ -11,7 +11,7 @@ const at = (bench: Workbench, minutes = 0) => new Date(bench.clock.now() + minut
 const by = { name: 'ada', through: 'github' } as const;
 let words = 0;
 
-/** A person's own hand: no function that could die. */
+/** Bypasses fault injection. */
 const writer = (bench: Workbench) => ({ table: bench.memory.table, ids: bench.world().ids });
 
 const freezes = (bench: Workbench, environment: string, until = '2h', reason = 'year end', start = `word-${++words}`) =>
@@ -49,13 +49,13 @@ describe('a freeze', () => {
   test('needs a reason and an end, thirty days away at most', async () => {
     const bench = openWorkbench();
     expect(await refusal(freezes(bench, 'production', '31d'))).toContain('more than 30 days away');
-    expect(await refusal(freezes(bench, 'production', '2020-01-01'))).toContain('is past');
-    expect(await refusal(freezes(bench, 'production', 'friday'))).toContain('is no date');
-    expect(await refusal(freezes(bench, 'production', '2h', '  '))).toContain('It is not said why');
+    expect(await refusal(freezes(bench, 'production', '2020-01-01'))).toContain('is in the past');
+    expect(await refusal(freezes(bench, 'production', 'friday'))).toContain('is not a valid date');
+    expect(await refusal(freezes(bench, 'production', '2h', '  '))).toContain('A reason is required');
     expect(await readFreeze(bench.world(), repository.id, 'production')).toBeUndefined();
   });
 
-  test('is what was said last: a word that comes twice brings back nothing', async () => {
+  test('is not reinstated by a duplicate command', async () => {
     const bench = openWorkbench();
     const { id } = repository;
     const said = { by, start: 'first', at: at(bench) };
@@ -69,7 +69,7 @@ describe('a freeze', () => {
     expect(await readFreeze(bench.world(), id, 'production')).toMatchObject({ reason: 'again' });
   });
 
-  test('is ended by whoever says so later, though their clock is behind', async () => {
+  test('is ended by a later command despite a slow clock', async () => {
     const bench = openWorkbench();
     const { id } = repository;
     await freezes(bench, 'production');
@@ -79,7 +79,7 @@ describe('a freeze', () => {
     expect(await readFreeze(bench.world(), id, 'production')).toMatchObject({ reason: 'again' });
   });
 
-  test('whose answer is lost, or that another word overtakes, is written once', async () => {
+  test('is written once despite a lost response or a race', async () => {
     const bench = openWorkbench();
     const { id } = repository;
     await freezes(bench, 'production', '2h', 'first');
@@ -99,7 +99,7 @@ describe('a freeze', () => {
     expect(await readFreeze(bench.world(), id, 'production')).toBeUndefined();
   });
 
-  test('that cannot be read is no thaw, whatever its end was, until somebody says something else', async () => {
+  test('stays in force while its record is unreadable', async () => {
     const bench = openWorkbench();
     const { id } = repository;
     const damages = [{ set: { until: 'soon' } }, { set: { format: 2 } }, { set: {}, remove: ['reason', 'writeId', 'start', 'until'] }];
@@ -115,7 +115,7 @@ describe('a freeze', () => {
     expect(await readFreeze(bench.world(), id, 'preview')).toMatchObject({ reason: 'anew' });
   });
 
-  test('is taken back by whoever says so last, and there is nothing to take back where nothing is frozen', async () => {
+  test('can be lifted, unless there is none', async () => {
     const bench = openWorkbench();
     await thaws(bench, 'staging');
     expect(bench.memory.items()).toEqual([]);
@@ -123,7 +123,7 @@ describe('a freeze', () => {
 });
 
 describe('while an environment is frozen', () => {
-  test('nothing new is applied where nobody is asked, and the run says until when, why, by whom and what to do [SEC-15]', async () => {
+  test('an unprotected apply is refused with the end time, reason, user and a hint [SEC-15]', async () => {
     const bench = openWorkbench();
     await freezes(bench, 'preview');
     const run = await previewRun(bench);
@@ -135,7 +135,7 @@ describe('while an environment is frozen', () => {
     expect((await previewRun(bench)).outcome).toBe('complete');
   });
 
-  test('plans go on and say that it is', async () => {
+  test('plans run and mention the freeze', async () => {
     const bench = openWorkbench();
     await freezes(bench, 'preview');
     const run = await previewRun(bench, { intent: 'plan' });
@@ -143,7 +143,7 @@ describe('while an environment is frozen', () => {
     expect((await bench.report(run.id)).warnings.map(({ code }) => code)).toContain('FROZEN');
   });
 
-  test('questions go on: what is approved waits, is shown to wait, and goes on by itself when the freeze ends', async () => {
+  test('an approved run waits and resumes when the freeze ends', async () => {
     const bench = openWorkbench();
     await freezes(bench, 'production');
     const run = await answer(bench, await askedRun(bench, changes));
@@ -184,7 +184,7 @@ describe('while an environment is frozen', () => {
     expect(check()).not.toContain('is frozen until');
   });
 
-  test('by a word that is damaged, what was approved stays at its question, says why, and goes on when it is mended (R1.83, P7)', async () => {
+  test('a damaged freeze record holds an approved run until it is repaired (R1.83, P7)', async () => {
     const bench = openWorkbench();
     await freezes(bench, 'production');
     const run = await askedRun(bench, changes);
@@ -193,18 +193,18 @@ describe('while an environment is frozen', () => {
     for (let times = 0; times < 3; times += 1) await bench.sweep();
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting', frozen: { unreadable: true } });
     expect(bench.provider.writes).toEqual([]);
-    expect(JSON.stringify([...bench.code.checks.values()])).toContain('production is frozen, and what was said of it cannot be read (it is damaged)');
+    expect(JSON.stringify([...bench.code.checks.values()])).toContain('production is frozen because its freeze record cannot be read (it is corrupt)');
     await thaws(bench, 'production');
     await bench.sweep();
     expect((await bench.run(run.id)).outcome).toBe('complete');
   });
 
-  test('by a word that is damaged in the moment before the guard looks, the run goes back to its question', async () => {
+  test('a record damaged just before the approval check sends the run back to waiting', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, changes);
     let said = false;
     bench.code.onAsk = (question) => {
-      if (question !== 'file' || said) return; // the guard reads the plan
+      if (question !== 'file' || said) return; // The approval check is reading the plan.
       said = true;
       void bench.memory.table.write(freezeKey(repository.id, 'production'), { put: { until: 'soon' } }, { is: 'always' });
     };
@@ -223,12 +223,12 @@ describe('while an environment is frozen', () => {
     expect((await answer(bench, await askedRun(bench, changes), 'reject')).outcome).toBe('rejected');
   });
 
-  test('a freeze that comes between the decision and the guard is heeded, and nothing goes round [MUT-8]', async () => {
+  test('a freeze between decision and approval check holds the run without looping [MUT-8]', async () => {
     const bench = openWorkbench();
     const run = await askedRun(bench, changes);
     let said = false;
     bench.code.onAsk = (question) => {
-      if (question !== 'file' || said) return; // the guard reads the plan
+      if (question !== 'file' || said) return; // The approval check is reading the plan.
       said = true;
       void freezes(bench, 'production');
     };
@@ -255,7 +255,7 @@ describe('while an environment is frozen', () => {
     expect(bench.provider.writes).toEqual([]);
   });
 
-  test('a destroy that somebody types is not carried out; a closed pull request is cleaned up all the same', async () => {
+  test('a manual destroy is refused, but a closed pull request is cleaned up', async () => {
     const bench = openWorkbench();
     const run = await bench.release(7, 'one', changes);
     expect(run.outcome).toBe('complete');

@@ -49,25 +49,25 @@ function bench() {
 }
 
 describe('an identity (R1.74, R1.97)', () => {
-  test('is one thing whatever the order of its account’s fields', () => {
+  test('ignores the order of account fields', () => {
     const one = { adapter: 'vercel', account: { project: 'p', team: 't' }, key: 'k' };
     const other = { adapter: 'vercel', account: { team: 't', project: 'p' }, key: 'k' };
     expect(identityHash(one)).toBe(identityHash(other));
   });
 
-  test.each<Partial<Identity>>([{ adapter: 'other' }, { account: { place: 'there' } }, { key: 'thing:y' }])('is another with %o', (change) => {
+  test.each<Partial<Identity>>([{ adapter: 'other' }, { account: { place: 'there' } }, { key: 'thing:y' }])('differs with %o', (change) => {
     expect(identityHash({ ...thing, ...change })).not.toBe(identityHash(thing));
   });
 });
 
 describe('taking a claim (P4)', () => {
-  test('that nobody has makes us its owner', async () => {
+  test('succeeds if it is free', async () => {
     const { take, owner } = bench();
     expect(await take(here)).toMatchObject({ ours: true });
     expect(await owner()).toBe(`${here} a`);
   });
 
-  test('that is ours writes it afresh, so that whoever saw the old one cannot steal it', async () => {
+  test('renews the writeId if it is already ours', async () => {
     const { take, claim } = bench();
     await take(here);
     const before = await claim();
@@ -148,8 +148,8 @@ describe('taking a claim (P4)', () => {
   });
 });
 
-describe('giving a claim away (P4)', () => {
-  test('removes the one that was read, and no successor of it', async () => {
+describe('releasing a claim (P4)', () => {
+  test('does not remove a newer one', async () => {
     const { take, claim, owner, world } = bench();
     await take(here);
     const seen = await claim();
@@ -160,7 +160,7 @@ describe('giving a claim away (P4)', () => {
     expect(await owner()).toBeUndefined();
   });
 
-  test('to another line of the scope is on condition of the claim that was seen', async () => {
+  test('to another line requires that it is unchanged', async () => {
     const { take, claim, owner, world } = bench();
     await take(here);
     const seen = await claim();
@@ -171,7 +171,7 @@ describe('giving a claim away (P4)', () => {
   });
 });
 
-test.each<Effect>(['done', 'never'])('every write of a claim is recognised with its answer lost (%s)', async (effect) => {
+test.each<Effect>(['done', 'never'])('every claim write survives a lost response (%s)', async (effect) => {
   const { take, claim, owner, memory, world, clock, hold } = bench();
   await hold(here, 'one');
   memory.faults.loseAnswer(isClaim, effect);

@@ -22,7 +22,7 @@ function bench() {
 }
 
 describe('a grant (P3)', () => {
-  test('of a lease that never was has fence 1', async () => {
+  test('of a new lease has fence 1', async () => {
     const { grant, lease } = bench();
     expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
     expect(await lease()).toMatchObject({ holder: 'one', fence: 1, sealedAt: 1, released: false });
@@ -41,7 +41,7 @@ describe('a grant (P3)', () => {
     expect(memory.calls.length).toBeLessThan(calls + 4);
   });
 
-  test('of a lease that ran out raises the fence and names whose it was (R1.90)', async () => {
+  test('of an expired lease raises the fence and names the old holder (R1.90)', async () => {
     const { grant, clock } = bench();
     await grant('one');
     clock.advance(ttl + 1);
@@ -63,14 +63,14 @@ describe('a grant (P3)', () => {
     expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
   });
 
-  test("of somebody's live lease is refused, saying whose it is (R1.43)", async () => {
+  test("of another run's live lease is refused and names the holder (R1.43)", async () => {
     const { grant, clock } = bench();
     await grant('one');
     clock.advance(ttl);
     expect(await grant('two')).toMatchObject({ granted: false, lease: { holder: 'one', fence: 1 } });
   });
 
-  test('asked for by two at the same instant goes to one of them', async () => {
+  test('has one winner in a race', async () => {
     const { grant, lease } = bench();
     const grants = await Promise.all([grant('one'), grant('two')]);
     expect(grants.filter((one) => one.granted)).toHaveLength(1);
@@ -78,7 +78,7 @@ describe('a grant (P3)', () => {
   });
 });
 
-describe('a deadline is an instant on the own clock, two skews before anybody else may start (P1.2, P3, R1.91)', () => {
+describe('the deadline is two clock skews before another run may start (P1.2, P3, R1.91)', () => {
   test('from when the grant was sent', async () => {
     const { grant, clock } = bench();
     const sent = clock.now();
@@ -107,14 +107,14 @@ describe('entering (P3)', () => {
     expect((await lease()).fence).toBe(1);
   });
 
-  test('grants again what ran out and nobody took, under the next fence', async () => {
+  test('regrants an expired, untaken lease with the next fence', async () => {
     const { grant, enter, clock } = bench();
     await grant('one');
     clock.advance(ttl + 1);
     expect(await enter('one')).toMatchObject({ ours: true, tenure: { fence: 2 } });
   });
 
-  test('finds a lease taken whose holder is another run, be it live, run out or released (R1.89)', async () => {
+  test('fails if another run holds it, whether live, expired or released (R1.89)', async () => {
     const { grant, enter, clock, world } = bench();
     await grant('one');
     clock.advance(ttl + 1);
@@ -126,7 +126,7 @@ describe('entering (P3)', () => {
     expect(await enter('one')).toMatchObject({ ours: false });
   });
 
-  test('finds nothing where no lease ever was', async () => {
+  test('fails if there is no lease', async () => {
     expect(await bench().enter('one')).toEqual({ ours: false, lease: undefined });
   });
 
@@ -139,7 +139,7 @@ describe('entering (P3)', () => {
   });
 });
 
-describe('sealing (P3)', () => {
+describe('fencing (P3)', () => {
   async function withLine(b: ReturnType<typeof bench>) {
     const granted = await b.grant('one');
     if (!granted.granted) throw new Error('not granted');
@@ -158,7 +158,7 @@ describe('sealing (P3)', () => {
     await expect(saveLedgerLine(b.world, scope, late, 'one', before, { entries: [] })).rejects.toBeInstanceOf(LedgerConflict);
   });
 
-  test('comes before the mark, and the mark before the grant is answered', async () => {
+  test('finishes and is marked before the grant returns', async () => {
     const b = bench();
     await withLine(b);
     b.clock.advance(ttl + 1);
@@ -168,7 +168,7 @@ describe('sealing (P3)', () => {
     expect(order).toEqual(['LEASE', 'LEDGER#a', 'LEASE sealed']);
   });
 
-  test.each(['grant', 'enter'] as const)('that a death cut off is done again by the next step (%s)', async (next) => {
+  test.each(['grant', 'enter'] as const)('is repeated after a crash (%s)', async (next) => {
     const b = bench();
     await withLine(b);
     b.clock.advance(ttl + 1);
@@ -181,7 +181,7 @@ describe('sealing (P3)', () => {
     expect(b.memory.peek(pk, 'LEDGER#a')?.['fence']).toBe(2);
   });
 
-  test('makes no item: a ledger line that goes meanwhile stays away', async () => {
+  test('does not recreate a deleted ledger line', async () => {
     const b = bench();
     await withLine(b);
     b.clock.advance(ttl + 1);
@@ -193,7 +193,7 @@ describe('sealing (P3)', () => {
 });
 
 describe('waiting and release (P3)', () => {
-  test('release gives the waiters back and keeps the item, so that the fence never starts again', async () => {
+  test('release returns the waiters and keeps the fence', async () => {
     const { grant, world, lease } = bench();
     await grant('one');
     const seen = await lease();
@@ -203,7 +203,7 @@ describe('waiting and release (P3)', () => {
     expect(await lease()).toMatchObject({ released: true, fence: 1, waiters: [] });
   });
 
-  test('whoever saw the lease before it was released does not wait for a wake-up that never comes', async () => {
+  test('a run cannot register as waiting after the release', async () => {
     const { grant, world, lease } = bench();
     await grant('one');
     const seen = await lease();
@@ -211,7 +211,7 @@ describe('waiting and release (P3)', () => {
     expect(await waitForLease(world, scope, 'two', seen)).toBe('free');
   });
 
-  test('nor under a fence that is not the one seen', async () => {
+  test('a run cannot register as waiting under another fence', async () => {
     const { grant, world, lease, clock } = bench();
     await grant('one');
     const seen = await lease();
@@ -220,7 +220,7 @@ describe('waiting and release (P3)', () => {
     expect(await waitForLease(world, scope, 'three', seen)).toBe('free');
   });
 
-  test('a release is no release of what another run holds by now (I9)', async () => {
+  test('a release does not affect a newer holder (I9)', async () => {
     const { grant, world, lease, clock } = bench();
     await grant('one');
     clock.advance(ttl + 1);
@@ -241,7 +241,7 @@ describe('waiting and release (P3)', () => {
   });
 });
 
-describe.each<Effect>(['done', 'never'])('with an answer lost (%s), every write of a lease is recognised (P4)', (effect) => {
+describe.each<Effect>(['done', 'never'])('every lease write survives a lost response (%s) (P4)', (effect) => {
   test('the grant of a new lease', async () => {
     const { grant, memory, lease } = bench();
     memory.faults.loseAnswer(isLease, effect);
@@ -249,7 +249,7 @@ describe.each<Effect>(['done', 'never'])('with an answer lost (%s), every write 
     expect(await lease()).toMatchObject({ fence: 1, sealedAt: 1 });
   });
 
-  test('the mark that it is sealed', async () => {
+  test('the fenced mark', async () => {
     const { grant, memory, lease } = bench();
     let writes = 0;
     memory.faults.loseAnswer((call) => isLease(call) && ++writes === 2, effect);
@@ -283,7 +283,7 @@ describe.each<Effect>(['done', 'never'])('with an answer lost (%s), every write 
     expect(b.memory.peek(pk, 'LEDGER#a')?.['fence']).toBe(2);
   });
 
-  test('the note of a waiter, and the release with its waiters', async () => {
+  test('waiter registration and release', async () => {
     const { grant, world, lease, memory } = bench();
     await grant('one');
     const seen = await lease();
@@ -295,10 +295,10 @@ describe.each<Effect>(['done', 'never'])('with an answer lost (%s), every write 
   });
 });
 
-describe('a lease that policy gives a time of its own (P3)', () => {
+describe('a lease TTL from policy (P3)', () => {
   const own = 2 * ttl;
 
-  test('stands that long, and whoever enters it keeps to that without knowing the policy', async () => {
+  test('is used by workers that do not know the policy', async () => {
     const { world, clock, lease, enter } = bench();
     const granted = await grantLease(world, scope, 'one', { ttl: own });
     expect(granted).toMatchObject({ granted: true, tenure: { deadline: clock.now() + own - 2 * skew } });
@@ -310,7 +310,7 @@ describe('a lease that policy gives a time of its own (P3)', () => {
     expect(await lease()).toMatchObject({ expiresAt: clock.now() + own });
   });
 
-  test('is that run’s alone: the next one has its own, or the stack’s', async () => {
+  test('applies only to that run', async () => {
     const { world, clock, lease, grant } = bench();
     await grantLease(world, scope, 'one', { ttl: own });
     clock.advance(own + 1);
@@ -319,7 +319,7 @@ describe('a lease that policy gives a time of its own (P3)', () => {
     expect(await lease()).not.toHaveProperty('ttl');
   });
 
-  test('is never below what the stack’s own work needs', async () => {
+  test("is never below the installation's minimum", async () => {
     const { world, clock, lease } = bench();
     await grantLease({ ...world, timing: { ...world.timing, leastLeaseTtl: ttl } }, scope, 'one', { ttl: 1000 });
     expect(await lease()).toMatchObject({ expiresAt: clock.now() + ttl });

@@ -19,7 +19,7 @@ async function bench() {
   return { memory, writer, read };
 }
 
-test('a head is made once, and lies in the repository’s list of scopes', async () => {
+test('a head is created once and indexed by repository', async () => {
   const { memory, writer, read } = await bench();
   const before = await read();
   expect(await ensureHead(writer, address, tenure(2))).toEqual(before);
@@ -37,7 +37,7 @@ test('notes and open runs come and go without touching version or fence (P5)', a
   expect(await read()).toMatchObject({ notes: ['deployed'], openRuns: ['one'] });
 });
 
-test('only the notes that were read are taken out: one that comes meanwhile stays (P5)', async () => {
+test('removing notes keeps ones added meanwhile (P5)', async () => {
   const { writer, read } = await bench();
   await noteEvent(writer, scope, 'first');
   const { notes } = await read();
@@ -46,7 +46,7 @@ test('only the notes that were read are taken out: one that comes meanwhile stay
   expect((await read()).notes).toEqual(['second']);
 });
 
-test('where there is no head, an event is noted nowhere and nothing is made', async () => {
+test('an event for a scope without a head creates nothing', async () => {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
   expect(await noteEvent(writer, scope, 'deployed')).toBe(false);
@@ -56,7 +56,7 @@ test('where there is no head, an event is noted nowhere and nothing is made', as
   expect(memory.items()).toEqual([]);
 });
 
-test('a head is saved only as it was read and under a fence that is not below its own (I9)', async () => {
+test('saving a head requires its version and a current fence (I9)', async () => {
   const { writer, read } = await bench();
   const stale = await read();
   await saveHead(writer, scope, tenure(2), stale, { receipt: 'r' });
@@ -64,7 +64,7 @@ test('a head is saved only as it was read and under a fence that is not below it
   await expect(saveHead(writer, scope, tenure(1), await read(), {})).rejects.toBeInstanceOf(LedgerConflict);
 });
 
-test('a tombstone stays until it is lifted by name', async () => {
+test('a tombstone stays until explicitly removed', async () => {
   const { writer, read } = await bench();
   await saveHead(writer, scope, tenure(1), await read(), { tombstone: { run: 'one', at: 'now' } });
   await saveHead(writer, scope, tenure(1), await read(), { settled: { run: 'one', fence: 1 } });
@@ -82,7 +82,7 @@ describe('a history of applied commits (R1.63)', () => {
   });
 });
 
-test.each<Effect>(['done', 'never'])('every write of a head is recognised with its answer lost (%s)', async (effect) => {
+test.each<Effect>(['done', 'never'])('every head write survives a lost response (%s)', async (effect) => {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
   const read = async () => (await readHead(memory.table, scope)) as Head;

@@ -43,7 +43,7 @@ test('a ledger line is created once: doing it again overwrites nothing (P4)', as
   expect(await read()).toEqual(before);
 });
 
-test('a save gives the line as it then stands, and the next save goes on from it', async () => {
+test('a save returns the line for the next save', async () => {
   const { writer, read } = await bench();
   const first = await saveLedgerLine(writer, scope, tenure(1), 'one', await read(), { entries: [entryOf('k')] });
   expect(await read()).toEqual(first);
@@ -51,7 +51,7 @@ test('a save gives the line as it then stands, and the next save goes on from it
   expect(await read()).toEqual(second);
 });
 
-test('a save over a version that has moved is refused, and changes nothing (P4)', async () => {
+test('a save with a stale version is refused (P4)', async () => {
   const { writer, read } = await bench();
   const stale = await read();
   await saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [entryOf('k')] });
@@ -59,7 +59,7 @@ test('a save over a version that has moved is refused, and changes nothing (P4)'
   expect((await read()).entries).toHaveLength(1);
 });
 
-test('a save under a fence below the highest seen is refused, whoever sends it (I9, R1.88)', async () => {
+test('a save with an older fence is refused (I9, R1.88)', async () => {
   const { memory, writer, read } = await bench();
   const before = await read();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { fence: 2 } }, present);
@@ -67,7 +67,7 @@ test('a save under a fence below the highest seen is refused, whoever sends it (
   expect(await read()).toMatchObject({ entries: [], fence: 2 });
 });
 
-test('what was removed and made again is not what was read: its version is another', async () => {
+test('a recreated line has a new version', async () => {
   const { writer, make, read } = await bench();
   const before = await read();
   await removeLedgerLine(writer, scope, tenure(1), before);
@@ -90,7 +90,7 @@ test('an item of a newer format is refused, never taken for "nothing managed" (R
   await expect(readLedger(memory.table, scope)).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
 });
 
-describe.each<Effect>(['done', 'never'])('with its answer lost (%s)', (effect) => {
+describe.each<Effect>(['done', 'never'])('with a lost response (%s)', (effect) => {
   test('a create, a save and a removal are recognised (P4)', async () => {
     const { memory, writer, make, read } = await bench();
     await removeLedgerLine(writer, scope, tenure(1), await read());
@@ -105,7 +105,7 @@ describe.each<Effect>(['done', 'never'])('with its answer lost (%s)', (effect) =
     expect(await readLedgerLine(memory.table, scope, 'a')).toBeUndefined();
   });
 
-  test('a save is recognised by its version even when the line was sealed since', async () => {
+  test('a save is recognized by its version even after fencing', async () => {
     const { memory, writer, read } = await bench();
     const before = await read();
     memory.faults.loseAnswer(ledgerLine, effect);

@@ -13,15 +13,15 @@ const at = '2026-01-01T00:00:00.000Z';
 const kim = { name: 'kim', through: 'machine' } as const;
 const lift: NewOverride = { kind: 'lift', line: 'a', by: kim, at };
 
-describe('a ruling', () => {
-  test('stands once it is said, and also when the answer to its write is lost', async () => {
+describe('an override', () => {
+  test('is stored despite a lost response', async () => {
     const bench = openWorkbench();
     bench.memory.faults.loseAnswer((call) => call.op === 'write' && call.key.sk === 'LIFT#a', 'done', 1);
     await writeOverride(bench.world(), scope, 'start-1', lift);
     expect(await readOverride(bench.memory.table, scope, 'lift', 'a')).toMatchObject(lift);
   });
 
-  test('gives way to what is said later, and not to what was said earlier and comes late', async () => {
+  test('is replaced by a newer one, but not by a delayed older one', async () => {
     const bench = openWorkbench();
     const later: NewOverride = { ...lift, at: '2026-01-02T00:00:00.000Z', by: { name: 'ada', through: 'github' } };
     await writeOverride(bench.world(), scope, 'start-2', later);
@@ -29,7 +29,7 @@ describe('a ruling', () => {
     expect(await readOverride(bench.memory.table, scope, 'lift', 'a')).toMatchObject(later);
   });
 
-  test('told twice does not bring back what a run has used up (I10)', async () => {
+  test('is not revived by a duplicate once consumed (I10)', async () => {
     const bench = openWorkbench();
     await writeOverride(bench.world(), scope, 'start-1', lift);
     const found = (await readOverride(bench.memory.table, scope, 'lift', 'a')) as Override;
@@ -39,7 +39,7 @@ describe('a ruling', () => {
     expect([isUnused(again, 'run-1'), isUnused(again, 'run-2')]).toEqual([true, false]);
   });
 
-  test('that was said anew is not used up by a run that acts on the one before', async () => {
+  test('is not consumed by a run acting on its predecessor', async () => {
     const bench = openWorkbench();
     await writeOverride(bench.world(), scope, 'start-1', lift);
     const found = (await readOverride(bench.memory.table, scope, 'lift', 'a')) as Override;
@@ -48,13 +48,13 @@ describe('a ruling', () => {
     expect(isUnused((await readOverride(bench.memory.table, scope, 'lift', 'a')) as Override, 'run-2')).toBe(true);
   });
 
-  test('of a newer format is not guessed at', async () => {
+  test('in a newer format is refused', async () => {
     const bench = openWorkbench();
     await bench.memory.table.write(overrideKey(scope, 'accept', 'a'), { put: { format: 2 } }, { is: 'absent' });
     await expect(readOverride(bench.memory.table, scope, 'accept', 'a')).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
   });
 
-  test('ends by our clock, on the safe side of one that is off [MUT-23]', () => {
+  test('expires conservatively under clock skew [MUT-23]', () => {
     const until = { until: '2026-01-01T00:01:00.000Z' } as Override;
     const world = (now: string) => ({ clock: { now: () => Date.parse(now) }, timing: { skew: 30_000 } });
     expect(isOverrideActive(until, world('2026-01-01T00:00:29.999Z'))).toBe(true);
@@ -62,12 +62,12 @@ describe('a ruling', () => {
   });
 });
 
-describe('a lift', () => {
+describe('an adoption override', () => {
   const held = { key: 'k1', mac: 'aa' };
   const shown = { ...lift, for: 'run-1', found: [{ identity: 'x', held }] } as Override;
   const run = { id: 'run-1', round: 1, options: { adopt: 'a' } };
 
-  test('lets the run that was made for it take over what was shown, and nothing else (R1.77) [SEC-30] [MUT-22]', () => {
+  test('lets only its run adopt only what was shown (R1.77) [SEC-30] [MUT-22]', () => {
     expect(adoptionCovers(shown, run, 'x', held)).toBe(true);
     expect(adoptionCovers(shown, run, 'y', held)).toBe(false);
     expect(adoptionCovers(shown, run, 'x', { ...held, mac: 'bb' })).toBe(false);
@@ -76,24 +76,24 @@ describe('a lift', () => {
     expect(adoptionCovers(shown, { ...run, id: 'run-2' }, 'x', held)).toBe(false);
   });
 
-  test('from before anything was shown leaves it to the first round of its run (R1.77)', () => {
+  test("given before anything was shown applies to its run's first round (R1.77)", () => {
     const { found: _none, ...blind } = shown;
     expect(adoptionCovers(blind as Override, run, 'y', held)).toBe(true);
     expect(adoptionCovers(blind as Override, { ...run, round: 2 }, 'y', held)).toBe(false);
   });
 
-  test('that an earlier version wrote down lets nothing be taken over (R1.77)', () => {
+  test('from an earlier version allows nothing (R1.77)', () => {
     expect(adoptionCovers(lift as Override, run, 'x', held)).toBe(false);
   });
 
-  test('said later by somebody whose clock is behind is the newer word', async () => {
+  test('given later wins despite a slow clock', async () => {
     const bench = openWorkbench();
     await recordOverrideForRun(bench.world(), scope, 'start-1', 'run-1', { ...lift, at: '2026-01-02T00:00:00.000Z' });
     await recordOverrideForRun(bench.world(), scope, 'start-2', 'run-2', lift);
     expect(await readOverride(bench.memory.table, scope, 'lift', 'a')).toMatchObject({ for: 'run-2' });
   });
 
-  test('said again once its run is there leaves the newer word (I10)', async () => {
+  test('is not overwritten by a duplicate of an older one (I10)', async () => {
     const bench = openWorkbench();
     bench.pull(7, 'one', []);
     const first = await bench.command({ commit: 'one', start: 'start-1', options: { busy: 'fail', adopt: 'a' } });
@@ -103,7 +103,7 @@ describe('a lift', () => {
   });
 });
 
-describe('what is said about a line', () => {
+describe('a line command', () => {
   const now = Date.parse(at);
 
   test.each([
@@ -126,13 +126,13 @@ describe('what is said about a line', () => {
       expect(() => overrideForLineCommand(said, kim, at)).toThrow(expect.objectContaining({ code: 'USAGE' }));
   });
 
-  test('names a line that is there, or is told which there are', () => {
+  test('for an unknown line lists the valid ones', () => {
     expect(() => assertLineExists('a', ['a', 'b'])).not.toThrow();
-    expect(() => assertLineExists('c', ['a', 'b'])).toThrow('There is no line `c`: there are `a` and `b`.');
+    expect(() => assertLineExists('c', ['a', 'b'])).toThrow('There is no line `c`. Available lines: `a` and `b`.');
   });
 });
 
-describe('who may rule on a line', () => {
+describe('permission to override', () => {
   const principal = 'arn:aws:sts::111122223333:assumed-role/operators/ada';
   const policy = policyOf({
     version: 1,
@@ -172,7 +172,7 @@ describe('who may rule on a line', () => {
     ['APPROVER_NOT_A_PERSON', 'whose account is an app’s, where policy names it', through('robot'), ['production']],
     ['NOT_AN_APPROVER', 'whom the host does not know', through('zoe'), ['preview']],
     ['APPROVER_NOT_A_PERSON', 'with somebody else’s principal', { name: 'bob', through: 'aws', principal }, ['preview']],
-  ] as const)('%s for somebody %s [SEC-29]', async (code, _, by, environments) => {
+  ] as const)('%s for a user %s [SEC-29]', async (code, _, by, environments) => {
     await expect(judged(by, environments)).rejects.toMatchObject({ code });
   });
 });

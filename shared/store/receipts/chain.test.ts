@@ -23,7 +23,7 @@ function bench() {
 }
 
 describe('the chain of receipts (P5, I6)', () => {
-  test('begins with a link to nothing and goes on with the digest of what it replaces (R1.3)', async () => {
+  test("starts with a null link, and each receipt names its predecessor's digest (R1.3)", async () => {
     const { store, links, bucket } = bench();
     expect(await store('one')).toBe('stored');
     expect(await store('two')).toBe('stored');
@@ -51,7 +51,7 @@ describe('the chain of receipts (P5, I6)', () => {
     expect(JSON.parse(bucket.bodies(receiptKey(at.path, 'one', 2))[0] as string)).not.toHaveProperty('previous');
   });
 
-  test('whoever finds another on top and still has the lease links anew, over what it read', async () => {
+  test('relinks after a conflict while the lease is held', async () => {
     const { store, hold, bucket, links } = bench();
     await hold('two');
     bucket.faults.before(
@@ -65,7 +65,7 @@ describe('the chain of receipts (P5, I6)', () => {
     ]);
   });
 
-  test('whoever finds another on top and has lost the lease stops, and blocks nobody (R1.64)', async () => {
+  test('stops after a conflict once the lease is lost (R1.64)', async () => {
     const { store, hold, bucket, links } = bench();
     await hold('three');
     bucket.faults.before(
@@ -78,14 +78,14 @@ describe('the chain of receipts (P5, I6)', () => {
     expect(await store('four')).toBe('stored');
   });
 
-  test('a late worker puts nothing on top of what a newer holder of the lease has stored (I9, P5)', async () => {
+  test("a delayed worker cannot overwrite a newer holder's receipt (I9, P5)", async () => {
     const { world, store, links } = bench();
     await storeReceipt(world, at, { ...receiptOf('two'), fence: 2 });
     expect(await store('one')).toBe('lost');
     expect(links().map((link) => link.run)).toEqual(['two']);
   });
 
-  test('nor does a holder whose lease has run out go on', async () => {
+  test('stops after a conflict once the lease has expired', async () => {
     const { store, hold, bucket, clock } = bench();
     await hold('two');
     clock.advance(900_001);
@@ -96,7 +96,7 @@ describe('the chain of receipts (P5, I6)', () => {
     expect(await store('two')).toBe('lost');
   });
 
-  test('a put whose answer was lost is found on top by the step that comes again', async () => {
+  test('a retry recognizes a put whose response was lost', async () => {
     const { store, bucket, links } = bench();
     bucket.faults.loseAnswer((call) => call.op === 'put' && call.key === latest);
     await expect(store('one')).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });

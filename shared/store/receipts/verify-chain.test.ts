@@ -16,7 +16,7 @@ function bucket(...bodies: readonly string[]): MemoryObjects {
 const first = receipt('a', null);
 const second = receipt('b', digestOf(first));
 
-test('a chain whose every version names the digest of the one before holds', async () => {
+test('an intact chain verifies', async () => {
   const chain = await verifyChain(bucket(first, second, receipt('c', digestOf(second))).objects, path);
   expect(chain).toMatchObject({ links: 3, latest: { run: 'c' } });
   expect(chain?.broken).toBeUndefined();
@@ -26,14 +26,14 @@ test('a scope without a receipt has no chain', async () => {
   expect(await verifyChain(memoryObjects().objects, path)).toBeUndefined();
 });
 
-test('a version that was taken out is seen by its successor [SEC-115]', async () => {
+test('a removed version is detected [SEC-115]', async () => {
   expect((await verifyChain(bucket(first, receipt('c', digestOf(second))).objects, path))?.broken).toBe(
-    'the receipt of run c does not follow the one before it',
+    'the receipt of run c does not match the digest of the previous receipt',
   );
 });
 
-test('a chain that begins with a link to something is missing its beginning', async () => {
-  expect((await verifyChain(bucket(second).objects, path))?.broken).toBe('the receipt of run b follows one that is gone');
+test('a missing first receipt is detected', async () => {
+  expect((await verifyChain(bucket(second).objects, path))?.broken).toBe('the receipt of run b links to a missing receipt');
 });
 
 test('an old version that does not parse breaks the chain, and the newest is shown all the same', async () => {

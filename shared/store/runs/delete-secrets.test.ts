@@ -4,7 +4,7 @@ import { writeAnswer } from '../../../test/support/ports/people.ts';
 import { openWorkbench } from '../../../test/support/ports/workbench.ts';
 import { deleteRunSecrets } from './delete-secrets.ts';
 
-test('a step that parks a run and comes late takes no secret away from what was approved meanwhile (P1, R1.31)', async () => {
+test('a delayed step does not delete the secrets of a run approved meanwhile (P1, R1.31)', async () => {
   const bench = openWorkbench();
   bench.secrets.set('DATABASE_URL', 'hunter2-and-more');
   bench.pull(7, 'one', [{ id: 'a', things: { a: { secret: 'env://DATABASE_URL' } } }]);

@@ -8,12 +8,12 @@ import { enterPhase } from './enter-phase.ts';
 const many = (count: number) => Array.from({ length: count }, (_, at) => ({ id: `l${at}`, things: at % 100 === 0 ? { [`t${at}`]: '1' } : {} }));
 const putting = (call: TableCall | WriteCall) => call.op === 'write' && call.key.sk.startsWith('LINE#') && 'put' in call.change;
 
-/** Lets time pass while items are put, so that a step does not get through. */
+/** Slows item writes so that one step cannot finish them. */
 function slow(bench: Workbench, times: number): void {
   bench.memory.faults.before(putting, () => bench.clock.advance(40), times);
 }
 
-test('a plan of a thousand lines is prepared in several steps, each going on where the last one stopped', async () => {
+test('a thousand-line plan is prepared across several steps', async () => {
   const bench = openWorkbench();
   slow(bench, 1_000);
   bench.pull(7, 'one', many(1_000));
@@ -81,7 +81,7 @@ test('opened again between two steps of a long destroy, the same run applies', a
   expect(disagreements(bench)).toEqual([]);
 });
 
-test('a step whose claim could run out before its items are put puts none: by then they may be another step’s (P1.2)', async () => {
+test('a step writes no items if its claim could expire first (P1.2)', async () => {
   const bench = openWorkbench();
   bench.pull(7, 'one', many(2));
   const id = await bench.event('opened', 7, 'one');

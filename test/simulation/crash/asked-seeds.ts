@@ -1,4 +1,4 @@
-/** What people do in production, where others are asked: pushes, answers, second thoughts and stops, at any moment of what is under way (P7). */
+/** Random user actions in a protected environment: push, decide, withdraw and cancel (P7). */
 
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -12,7 +12,7 @@ import { approveAll, lastly, release } from './story.ts';
 
 const approvers = ['robin', 'alex', 'kim'] as const;
 
-/** What somebody writes from outside of every function. */
+/** Ports that bypass the gate, for writes made by the test itself. */
 const outside = ({ simulator: { bench }, moves }: Scene) => {
   const quiet = (): undefined => undefined;
   const log = { info: quiet, warn: quiet, error: quiet };
@@ -27,7 +27,7 @@ const outside = ({ simulator: { bench }, moves }: Scene) => {
   };
 };
 
-/** Two to four lines; some take from an earlier one, and some stay as they are from commit to commit. */
+/** Two to four lines. Some use earlier outputs, and some do not change between commits. */
 function planOf({ random, commits }: Scene): object[] {
   return Array.from({ length: 2 + random.below(3) }, (_, at) => {
     const value = at > 0 && random.chance(0.3) ? { from: `l${random.below(at)}.value` } : `v${random.chance(0.6) ? commits % 3 : 0}`;
@@ -47,7 +47,6 @@ export async function push(scene: Scene): Promise<string> {
 
 type Asking = Run & { readonly question: NonNullable<Run['question']> };
 
-/** One of the runs that ask now, if any. */
 function oneAsking({ simulator, random }: Scene): Asking | undefined {
   const asking = runsOf(simulator.bench).filter((run): run is Asking => run.phase === 'awaiting' && run.question !== undefined);
   return asking.length === 0 ? undefined : random.one(asking);
@@ -56,7 +55,7 @@ function oneAsking({ simulator, random }: Scene): Asking | undefined {
 async function answer(scene: Scene): Promise<string> {
   const { simulator, random } = scene;
   const run = oneAsking(scene);
-  if (!run) return 'nobody is asked';
+  if (!run) return 'no approval is pending';
   const { q, digest } = run.question;
   const name = random.one(approvers);
   const verdict = random.chance(0.85) ? 'approve' : 'reject';
@@ -65,24 +64,24 @@ async function answer(scene: Scene): Promise<string> {
   const stands = await recordDecision(outside(scene), { q, digest, run: run.id }, made);
   if (stands === made) simulator.answers.push({ run: run.id, q, digest, verdict, inTime: true, at, by: name });
   await simulator.bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
-  return `${name} says ${verdict} to question ${q} of run ${run.id.slice(0, 6)}`;
+  return `${name} decides ${verdict} on request ${q} of run ${run.id.slice(0, 6)}`;
 }
 
-/** Of an approval alone: a rejection that is taken back in time the oracle of I7 would hold against the run. */
+/** Withdraws approvals only, because the I7 check does not model withdrawn rejections. */
 async function takeBack(scene: Scene): Promise<string> {
   const { simulator, random } = scene;
   const run = oneAsking(scene);
   const name = random.one(approvers);
-  if (!run) return 'nobody is asked';
+  if (!run) return 'no approval is pending';
   const { q, digest } = run.question;
   const now = new Date(simulator.bench.clock.now()).toISOString();
   const given = { approve: '9999', reject: '0000' };
   const came = await withdrawDecision(outside(scene), { q, digest, run: run.id }, { name, through: 'github' }, now, given);
   const { answers } = simulator;
-  // What is taken back in time lets nothing go.
+  // A withdrawn approval authorizes nothing.
   if (came === 'withdrawn')
     answers.splice(0, answers.length, ...answers.filter((one) => one.by !== name || one.q !== q || one.run !== run.id || one.verdict !== 'approve'));
-  return `${name} takes back what was said to question ${q} of run ${run.id.slice(0, 6)}: ${came}`;
+  return `${name} withdraws the decision on request ${q} of run ${run.id.slice(0, 6)}: ${came}`;
 }
 
 async function cancel(scene: Scene): Promise<string> {
@@ -94,20 +93,20 @@ async function cancel(scene: Scene): Promise<string> {
   return `run ${run.id.slice(0, 6)} is cancelled`;
 }
 
-/** What was planned is not there any more when it is approved. */
+/** Makes the pending plan stale. */
 async function pullAway(scene: Scene): Promise<string> {
   const { provider } = scene.simulator.bench;
   const things = provider.things();
-  if (!oneAsking(scene) || things.length === 0) return 'nobody is asked';
+  if (!oneAsking(scene) || things.length === 0) return 'no approval is pending';
   const { name } = scene.random.one(things);
   provider.remove(name);
   scene.simulator.removed.add(name);
-  return `${name}, which somebody is asked about, is removed at the console`;
+  return `${name} is deleted at the provider while approval is pending`;
 }
 
 export const askedPeople: readonly ((scene: Scene) => Promise<string>)[] = [push, answer, answer, answer, takeBack, cancel, pullAway, pullAway];
 
-/** Whoever asks still is answered; the newest commit is released, and all that a release must hold is judged. */
+/** Approves pending requests, releases the newest commit and runs the final checks. */
 export async function endAsked(scene: Scene): Promise<readonly string[]> {
   const { simulator } = scene;
   await approveAll(simulator);

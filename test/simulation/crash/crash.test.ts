@@ -4,20 +4,20 @@ import { nameOf } from './gate.ts';
 import { invariants, type Judged } from './judged.ts';
 import { stories } from './stories/stories.ts';
 
-/** Every so many ids: `npm run test:crash` tells all of them. */
+/** Sampling interval. `npm run test:crash` runs every id. */
 const every = 239;
 
 const judged: Judged[] = [];
 
 describe.each(stories.map((story) => [story.name, story] as const))('%s', (_name, story) => {
-  test(`${story.about} It holds I1 to I12 where nothing befalls it`, async () => {
+  test(`${story.about} I1 to I12 hold without faults`, async () => {
     const { broken, trace, ...told } = await tell(story);
     judged.push(told.judged);
     expect(broken).toEqual([]);
     expect(trace.length).toBeGreaterThan(50);
   });
 
-  test('and with a fault at any of its port calls (I1 to I12)', async () => {
+  test('I1 to I12 hold with a fault at any port call', async () => {
     const broken: string[] = [];
     for (const [at, id] of (await idsOf(story)).entries()) {
       if (at % every !== 0) continue;
@@ -27,11 +27,11 @@ describe.each(stories.map((story) => [story.name, story] as const))('%s', (_name
   });
 });
 
-test('each invariant has something to judge in one of the stories', () => {
+test('every invariant is exercised by a scenario', () => {
   expect(invariants.filter((invariant) => !judged.some((one) => one[invariant] > 0))).toEqual([]);
 });
 
-test('there are more than three thousand ids, each once, of every port and with every fault', async () => {
+test('lists over 3,000 unique ids covering every port and fault', async () => {
   const ids = (await Promise.all(stories.map(idsOf))).flat();
   expect(new Set(ids).size).toBe(ids.length);
   expect(ids.length).toBeGreaterThan(3_000);
@@ -40,34 +40,34 @@ test('there are more than three thousand ids, each once, of every port and with 
   expect(new Set(ids.map((id) => id.split('/')[2]))).toEqual(new Set(faults));
 });
 
-test('what is no id says what one looks like', async () => {
+test('a malformed id gets an error with the expected format', async () => {
   await expect(tellId('no-story/001-table.get/lost')).rejects.toThrow(/there are first-apply, update/);
   await expect(tellId('update/first/lost')).rejects.toThrow(/--list/);
 });
 
-describe('an id that tells of no call', () => {
-  test('that a story makes is refused, and not held', async () => {
+describe('an id is rejected', () => {
+  test('when the scenario has no such call', async () => {
     await expect(tellId('update/9999-table.get/lost')).rejects.toThrow(/update has no call 9999: its last one is \d+/);
   });
 
-  test('that stands at its place any more is refused, and not held', async () => {
+  test('when a different call is now at that position', async () => {
     await expect(tellId('update/000-chat.update/lost')).rejects.toThrow(/call 0 of update is table.write by now, and not chat.update/);
   });
 
-  test('as the list has it is refused', async () => {
+  test('when it is not spelled as in the list', async () => {
     await expect(tellId('update/0-table.write/lost')).rejects.toThrow(/--list/);
     await expect(tellId('update/000-table.write/dropped')).rejects.toThrow(/of before, after/);
   });
 });
 
-test('whoever is to stand still and never does has shown nothing: that is told apart', async () => {
+test('a pause that never happens is reported as not injected', async () => {
   const { story, at } = await aWrite();
   expect((await tell(story, { at, fault: 'paused' })).befell).toBe(true);
-  // All that this function still calls has left already.
+  // Every remaining call counts as already sent.
   expect((await tell({ ...story, guardedByTime: () => true }, { at, fault: 'paused' })).befell).toBe(false);
 });
 
-/** A story, and where it writes to a provider. */
+/** A scenario and the position of a provider write in it. */
 async function aWrite() {
   const story = stories[1] as (typeof stories)[number];
   const { trace } = await tell(story);

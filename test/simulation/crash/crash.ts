@@ -1,6 +1,6 @@
 /**
- * `npm run test:crash`: every story once more for each fault at each of its port calls (docs/reliability.md). `--list` prints the ids, `--id` tells
- * one of them with its trace, `--seed` plays one seed, `--case` one counterexample of a model. Exits 1 when anything is broken, 2 when it is asked for what there is not.
+ * `npm run test:crash` runs each scenario once per fault and port call. `--list` prints the ids; `--id`, `--seed` and `--case` run one with
+ * its trace. Exits with 1 on a violation and 2 on a usage error.
  */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -15,26 +15,25 @@ import { stories } from './stories/stories.ts';
 import { judgedText, tableOf } from './table.ts';
 import { caseId, tellAny } from './tell-any.ts';
 
-/** How many seeds are played beside the enumeration, from 0 on. */
 const usualSeeds = 500;
 
 const usage = `usage: npm run test:crash -- [--list] [--id <id>] [--case <id>] [--story <name>]… [--every <n>] [--seed <n>] [--seeds <n>] [--from <n>]
 
   (nothing)   every id of every story, every pair of workers, every case, and ${usualSeeds} seeds, in ${availableParallelism()} threads
   --list      prints the ids, one a line, and tells none
-  --id X      tells one, with every port call it makes, and what came of it
-  --case N    plays one counterexample of a model, by its id
-  --story S   of this story alone: ${stories.map(({ name }) => name).join(', ')}
-  --every N   every Nth id alone; no multiple of ${faults.length}, the number of faults, so that each is drawn
-  --seed N    plays one seed, with what befell and every port call
-  --seeds N   plays so many seeds, and no ids
-  --from N    the first of them, 0 where it is not said
+  --id X      run one id and print its port calls
+  --case N    run one counterexample case
+  --story S   only this scenario: ${stories.map(({ name }) => name).join(', ')}
+  --every N   only every Nth id; not a multiple of ${faults.length}, the number of faults
+  --seed N    run one seed and print its faults and port calls
+  --seeds N   run N seeds instead of ids
+  --from N    the first seed (default: 0)
 `;
 
 const print = (text: string): void => void process.stdout.write(text);
 const say = (text: string): void => void process.stderr.write(text);
 
-// Whoever reads the first lines alone has read enough.
+// Exit quietly when piped into `head`.
 process.stdout.on('error', () => process.exit());
 
 function refuse(why: string): never {
@@ -69,17 +68,15 @@ if (options.help) {
   process.exit(0);
 }
 
-/** A number that was given as text. */
 function numberOf(name: 'every' | 'seed' | 'seeds' | 'from', least: number, text = options[name]): number {
   const number = Number(text);
-  return Number.isInteger(number) && number >= least ? number : refuse(`--${name} takes a number from ${least} on, not ${text}`);
+  return Number.isInteger(number) && number >= least ? number : refuse(`--${name} must be an integer of at least ${least}, not ${text}`);
 }
 
 const every = numberOf('every', 1);
-// Ids go by call, and fault by fault: other numbers would draw some of the faults alone.
-if (every > 1 && every % faults.length === 0)
-  refuse(`--every takes no multiple of ${faults.length}, which would draw one of the ${faults.length} faults alone: ${every} is one`);
-for (const name of options.story) if (!stories.some((one) => one.name === name)) refuse(`there is no story ${name}`);
+// Ids cycle through the faults, so such an interval would always sample the same fault.
+if (every > 1 && every % faults.length === 0) refuse(`--every ${every} is a multiple of ${faults.length}, so it would sample only one fault`);
+for (const name of options.story) if (!stories.some((one) => one.name === name)) refuse(`there is no scenario ${name}`);
 if (options.id !== undefined) await tellOne(options.id);
 else if (options.case !== undefined) await tellOne(caseId(options.case));
 else if (options.seed !== undefined) await tellSeed(numberOf('seed', 0));
@@ -98,12 +95,11 @@ async function tellSeed(seed: number): Promise<void> {
 }
 
 function judged(id: string, { broken, deliveries, befell }: Omit<Verdict, 'id'>): void {
-  const held = befell ? 'everything held' : 'nothing befell: it ended before that; and everything held';
+  const held = befell ? 'passed' : 'passed, but ended before the fault was injected';
   print(broken.length === 0 ? `${id}: ${held}, after ${deliveries} deliveries\n` : `${id} is broken:\n  ${broken.join('\n  ')}\n`);
   process.exitCode = broken.length === 0 ? 0 : 1;
 }
 
-/** The command that tells it once more. */
 function again(id: string): string {
   return `npm run test:crash -- ${seedOf(id) === undefined ? `--id '${id}'` : `--seed ${seedOf(id)}`}`;
 }
@@ -129,12 +125,12 @@ async function tellMany(): Promise<void> {
   const idle = verdicts.filter((one) => one.broken.length === 0 && !one.befell).length;
   print(`\n${judgedText(verdicts)}\n`);
   print(
-    `\n${verdicts.length - broken.length - idle} held, ${broken.length} broken, ${idle} where nothing befell; at most ${most.deliveries} deliveries until rest (${most.id})\n`,
+    `\n${verdicts.length - broken.length - idle} passed, ${broken.length} failed, ${idle} not injected; at most ${most.deliveries} deliveries (${most.id})\n`,
   );
   process.exitCode = broken.length === 0 ? 0 : 1;
 }
 
-/** Tells ids side by side, and what is broken as soon as it is known. Dealt out in turns, so that no thread has all of a long story. */
+/** Runs ids in parallel and prints violations as they occur. Round-robin assignment spreads long scenarios across threads. */
 async function inThreads(ids: readonly string[]): Promise<Verdict[]> {
   const count = Math.min(availableParallelism(), ids.length);
   const verdicts: Verdict[] = [];
@@ -153,6 +149,6 @@ async function inThreads(ids: readonly string[]): Promise<Verdict[]> {
   });
   await Promise.all(threads);
   if (process.stderr.isTTY) say('\r\u001b[K');
-  if (verdicts.length < ids.length) throw new Error(`${ids.length - verdicts.length} ids were never told: a thread ended early`);
+  if (verdicts.length < ids.length) throw new Error(`${ids.length - verdicts.length} ids did not run because a thread exited early`);
   return verdicts;
 }

@@ -1,4 +1,4 @@
-/** Every port call of every story, and each fault that may befall it: ids, and one story told with one of them. */
+/** Enumerates and runs every combination of scenario, port call and fault. */
 import { houseTiming } from '../../support/house/house.ts';
 import type { Fault } from './gate.ts';
 import { nameOf } from './gate.ts';
@@ -7,33 +7,26 @@ import { stories } from './stories/stories.ts';
 import { ending, type Story, type Where } from './story.ts';
 import { type Told, toldOf } from './told.ts';
 
-/** In this order in every list. */
 export const faults: readonly Fault[] = ['before', 'after', 'lost', 'unsent', 'twice', 'paused', 'overtaken'];
 
-/** Where somebody else goes on with the work, their clock is as far ahead as it may be, and all before it were as far behind. */
+/** For these faults, clocks are as slow as allowed before the fault and as fast as allowed after it. */
 const clocksApart: readonly Fault[] = ['before', 'after', 'paused', 'overtaken'];
 
-/** How far a clock may be off, ms. */
 const mostOff = houseTiming.skew;
 
-/** What a provider or a source of secrets does not answer may fail a run, which then says so: somebody releases again. */
+/** An unavailable provider or secret store may legitimately fail a run. */
 const mayFail = (fault: Fault | undefined, call: string | undefined): boolean =>
   (fault === 'lost' || fault === 'unsent') && /^(provider|secrets)\./.test(call ?? '');
 
-/** What befalls a story, and where. */
 export interface Befalling {
-  /** The call's number in the story, from 0. */
+  /** Zero-based index of the call. */
   readonly at: number;
   readonly fault: Fault;
-  /** What that call is, `port.method`, where it is known. */
+  /** The expected `port.method` at that index. */
   readonly call?: string;
 }
 
-/**
- * Tells a story with one fault at one of its calls, and how it ends; without one where nothing is to befall.
- *
- * @throws Error where the story has no such call: it tells nothing of a fault that it never came to.
- */
+/** Runs a scenario with at most one fault. @throws Error if the scenario never makes that call. */
 export async function tell(story: Story, one?: Befalling): Promise<Told> {
   const simulator = openSimulator(story.world?.());
   let before = 0;
@@ -73,20 +66,20 @@ export async function tell(story: Story, one?: Befalling): Promise<Told> {
 
 const idOf = (story: Story, at: number, call: string, fault: Fault): string => `${story.name}/${String(at).padStart(3, '0')}-${call}/${fault}`;
 
-/** The ids of a story's calls, each with each fault, in order. */
+/** One id per call and fault, in order. */
 export async function idsOf(story: Story): Promise<string[]> {
   const { trace, broken } = await tell(story);
-  if (broken.length > 0) throw new Error(`${story.name} is broken although nothing befalls it: ${broken.join('; ')}`);
+  if (broken.length > 0) throw new Error(`${story.name} fails without any fault: ${broken.join('; ')}`);
   return trace.flatMap(({ call }, at) => faults.map((fault) => idOf(story, at, nameOf(call), fault)));
 }
 
 function storyNamed(name: string | undefined): Story {
   const story = stories.find((one) => one.name === name);
-  if (!story) throw new Error(`there is no story ${name}: there are ${stories.map((one) => one.name).join(', ')}`);
+  if (!story) throw new Error(`there is no scenario ${name}: there are ${stories.map((one) => one.name).join(', ')}`);
   return story;
 }
 
-/** @throws Error that says what is known, where there is no such id: one of a call that the story does not make, or no longer makes there, is none. */
+/** @throws Error if the id is malformed or no longer matches the scenario's calls. */
 export async function tellId(id: string): Promise<Told> {
   const [, name, number, call, said] = /^([^/]+)\/(\d+)-([^/]+)\/(\w+)$/.exec(id) ?? [];
   const story = storyNamed(name ?? id.split('/')[0]);
@@ -96,7 +89,7 @@ export async function tellId(id: string): Promise<Told> {
   return tell(story, { at: Number(number), call, fault });
 }
 
-/** A story with a fault at the nth, from 0, of its calls that are so named, `port.method` and perhaps a text of what is given; with none where no call is named. */
+/** Injects a fault at the nth (zero-based) call matching `port.method` and optional argument text. */
 export async function tellNamed(name: string, at?: string, fault?: Fault, nth = 0): Promise<Told> {
   const story = storyNamed(name);
   if (at === undefined || fault === undefined) return tell(story);

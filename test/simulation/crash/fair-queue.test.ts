@@ -6,14 +6,14 @@ import { playOut, simulatedWaits } from '../../performance/bench/domain/simulate
 import { fairQueue } from '../../support/ports/fair-queue.ts';
 import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench } from '../../support/ports/workbench.ts';
 
-/** How much longer a small run of one repository may take while another one floods the queues, where these are fair. */
+/** The slowdown allowed with fair queues while another repository floods them. */
 const factor = 2;
 
 const plan = (name: string, lines: number): string => planOf(linesOf(name, lines).map((line) => ({ adapter: 'bench', op: 'item', ...line })));
 
 const floods = '9001';
 
-/** Simulated ms from the start of runs of ten lines, each of another repository, to the end of the last; `flooded`: beside a run of 600 lines of yet another one. */
+/** Simulated ms to finish a ten-line run in each repository. `flooded` adds a 600-line run in another one. */
 async function tookBeside(flooded: boolean, order: 'fair' | 'first-come', repositories: readonly string[]): Promise<number> {
   const waits = simulatedWaits(() => workbench.clock.now());
   const provider = itemProvider({ now: () => workbench.clock.now() }, () => waits.wait(300));
@@ -33,7 +33,7 @@ async function tookBeside(flooded: boolean, order: 'fair' | 'first-come', reposi
   return Math.max(...ended.map((item) => Date.parse(String(item['at'])))) - begun;
 }
 
-/** `unfair`: how many times longer it takes, at least, where who comes first is served first. */
+/** `unfair`: the minimum slowdown with first-come queues. */
 test.each<[whom: string, others: readonly string[], unfair: number]>([
   ['another', ['7101'], 8],
   ['each of four others', ['7101', '7102', '7103', '7104'], 4],

@@ -1,47 +1,44 @@
-/** The gate that every port call of every function goes through: it stands there until somebody lets it happen, or lets a fault happen. */
+/** Holds every port call until the test releases it or injects a fault. */
 import { Died, type Fates, fates, type Life } from '../../support/ports/mortal.ts';
 
 /**
- * What befalls a call. `before` and `after` its effect the function dies; `lost`: it takes effect and the function hears nothing; `unsent`: it
- * does neither; `twice`: it takes effect twice, as where a client sends again what it had no answer to, and the second answer is heard;
- * `paused`: the function stands still before it, for longer than any lease, and goes on then; `overtaken`: it does, what else its run has to do is
- * late, too, and another run takes the scope meanwhile.
+ * `before`, `after`: the function crashes before or after the call takes effect. `lost`: the response is lost. `unsent`: the request is lost.
+ * `twice`: the call is duplicated. `paused`: the function stalls for longer than a lease. `overtaken`: its whole run stalls while another run
+ * takes the scope.
  */
 export type Fault = 'before' | 'after' | 'lost' | 'unsent' | 'twice' | Still;
 
-/** A function that stands still is let happen nothing. */
 export type Still = 'paused' | 'overtaken';
 
 /** A call that a function is about to make. */
 export interface Call {
-  /** The function that makes it: invocations are numbered in the order in which they begin. */
+  /** The invocation's number, in start order. */
   readonly worker: number;
   /** `table`, `queues`, `objects`, `machine`, `provider`, `codeHost`, `issues`, `chat`, `tools`, `secrets`, `bus`. */
   readonly port: string;
   readonly method: string;
-  /** What it is given, as text. */
+  /** The serialized arguments. */
   readonly about: string;
 }
 
 /** `port.method`. */
 export const nameOf = ({ port, method }: Call): string => `${port}.${method}`;
 
-/** A request that is meant to change something outside. */
 export const isWriteToProvider = ({ port, about }: Call): boolean => port === 'provider' && !about.includes('"method":"GET"');
 
 /** One invocation at the gate. */
 export interface Visitor {
   readonly number: number;
-  /** The calls that stand here, in the order in which they came. */
+  /** Held calls, in arrival order. */
   readonly standing: readonly Call[];
-  /** Lets the first of them happen. */
+  /** Releases the first held call. */
   let(fault?: Exclude<Fault, Still>): void;
-  /** Nothing that it still does has an effect. */
+  /** Crashes the invocation, so that its later calls have no effect. */
   die(): void;
 }
 
 export interface Gate {
-  /** What a workbench takes its ports through. */
+  /** Pass this to the harness to route its ports through the gate. */
   readonly fates: Fates;
   /** The invocation that began last. */
   newest(): Visitor;
@@ -75,7 +72,7 @@ export function openGate(): Gate {
       },
       let(fault) {
         const [first] = held.splice(0, 1);
-        if (!first) throw new Error(`function ${number} stands at no call`);
+        if (!first) throw new Error(`function ${number} has no held call`);
         first.go(fault);
       },
       die,
@@ -125,8 +122,8 @@ export function openGate(): Gate {
 }
 
 /**
- * A call that takes effect twice. What is heard is the second answer, as by a client that sends again what it had no answer to; nobody sends a
- * provider's write again, so there it is the network that doubles it, and the first answer is heard.
+ * Performs a call twice and returns the second response, like a client retry. Provider writes are never retried, so they return the first
+ * response, like a network duplicate.
  */
 async function twice(call: Call, effect: () => unknown): Promise<unknown> {
   if (!isWriteToProvider(call)) return Promise.resolve(effect()).then(effect, effect);
@@ -137,7 +134,7 @@ async function twice(call: Call, effect: () => unknown): Promise<unknown> {
   return first;
 }
 
-/** Sets as arrays; what reads an answer is left out. */
+/** Serializes sets as arrays and omits response schemas. */
 const textOf = (given: readonly unknown[]): string =>
   JSON.stringify(given.length === 1 ? given[0] : given, (key, value: unknown) => (key === 'answer' ? undefined : value instanceof Set ? [...value] : value)) ??
   '';

@@ -1,4 +1,4 @@
-/** What GitHub sends of the one repository. */
+/** GitHub webhook payloads for the test repository. */
 import { commitOf, repository } from '../../support/ports/workbench.ts';
 
 /** An event as GitHub sends it. */
@@ -7,7 +7,7 @@ export interface Hook {
   readonly payload: object;
 }
 
-/** A commit's full name, from its short one or from itself. */
+/** Accepts a commit's short name or full SHA. */
 export const shaOf = (commit: string): string => (/^[0-9a-f]{40}$/.test(commit) ? commit : commitOf(commit));
 
 const { id, owner, name, defaultBranch } = repository;
@@ -27,7 +27,7 @@ export const pushHook = (commit: string): Hook => ({
   payload: { ref: `refs/heads/${defaultBranch}`, after: shaOf(commit), deleted: false, repository: own, sender },
 });
 
-/** Mona writes a comment on a pull request. The host has it, too, where it is put into `bench.code.written` under that id. */
+/** A pull request comment by mona. Also add it to `code.written` so that it can be verified. */
 export function commentHook(number: number, comment: number, body: string): Hook {
   const issue = { number, state: 'open', pull_request: { url: `https://api.github.test/pulls/${number}` } };
   return { event: 'issue_comment', payload: { action: 'created', issue, comment: { id: comment, body, user: sender }, repository: own, sender } };

@@ -1,4 +1,4 @@
-/** The jobs that two workers may be at: each kind of line's and of control step's, from its phase's beginning to its end. */
+/** Every kind of line job and control step, for races between two workers. */
 import type { Mail } from '../../support/ports/redelivery.ts';
 import { close, deliverDue, deliverUntil, isOfRun, line, open } from './cases/deliveries.ts';
 import { refused } from './cases/refused.ts';
@@ -8,13 +8,13 @@ import { approveAll } from './story.ts';
 import type { Worker } from './worker.ts';
 
 export interface Job {
-  /** In ids. */
+  /** Used in ids. */
   readonly name: string;
-  /** Lets everything happen that comes before it; its worker stands before its first call. */
+  /** Runs everything before the job, and returns its worker paused before the first call. */
   begin(simulator: Simulator): Promise<Worker>;
-  /** What its run waits for at the end. */
+  /** Supplies what the run is still waiting for. */
   readonly finish?: (simulator: Simulator) => Promise<void>;
-  /** What may be at the provider when everything is at rest. */
+  /** The allowed final provider states. */
   readonly leaves: readonly string[];
 }
 
@@ -34,13 +34,13 @@ const intake =
     mail.queue === 'control' && !isOfRun(simulator)(mail);
 const lineOf = (simulator: Simulator, id: string, phase?: string): Promise<Worker> => deliverUntil(simulator, line(id, phase));
 const stepOf = (simulator: Simulator): Promise<Worker> => deliverUntil(simulator, isOfRun(simulator));
-/** The step after this line is over. */
+/** Finishes this line and returns the next control step. */
 const after = async (simulator: Simulator, id: string, phase?: string): Promise<Worker> => {
   await (await lineOf(simulator, id, phase)).run();
   return stepOf(simulator);
 };
 
-/** The last line of the chain is refused, so often. */
+/** Makes the last line of the chain fail. */
 const failing =
   (times = Number.POSITIVE_INFINITY) =>
   async (simulator: Simulator): Promise<void> => {
@@ -56,7 +56,6 @@ async function resumed(simulator: Simulator): Promise<void> {
   await deployed(simulator);
 }
 
-/** A push to production, where people are asked. */
 const released = (simulator: Simulator): Promise<void> => pushed(simulator, 'one', chain);
 
 async function asked(simulator: Simulator): Promise<void> {
@@ -69,7 +68,7 @@ async function clicked(simulator: Simulator): Promise<void> {
   await simulator.click({ user: 'U0000ROBIN', button: 'Approve' });
 }
 
-/** What a state of the machine sends. */
+/** The step for a state machine message. */
 const stateOf = (simulator: Simulator, step: string): Promise<Worker> =>
   deliverUntil(simulator, ({ message }) => message.format === 2 && message.step === step);
 
@@ -81,7 +80,7 @@ async function closed(simulator: Simulator): Promise<void> {
 
 type Begin = Job['begin'];
 
-/** Lets it come about, then begins its job. */
+/** Combines a setup with the start of the job. */
 const once =
   (come: (simulator: Simulator) => Promise<void>, job: Begin): Begin =>
   async (simulator) => {

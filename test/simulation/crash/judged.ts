@@ -1,4 +1,4 @@
-/** How much each invariant had to judge: where there was nothing, that everything held says nothing of it. */
+/** Counts what each invariant had to check, to expose vacuous passes. */
 import { rolledBack } from '../property/oracles/i2-rolled-back.ts';
 import { setTo } from '../property/oracles/table-writes.ts';
 import { runsOf } from '../property/stage.ts';
@@ -8,25 +8,23 @@ export type Invariant = 'I1' | 'I2' | 'I3' | 'I4' | 'I5' | 'I6' | 'I7' | 'I8' | 
 
 export type Judged = Readonly<Record<Invariant, number>>;
 
-/** What is counted of each. */
 export const judgedThings: Readonly<Record<Invariant, string>> = {
   I1: 'secrets that a function was given',
   I2: 'runs that failed and were rolled back',
   I3: 'second applies',
   I4: 'runs that planned and wrote nothing by then',
-  I5: 'things of somebody else that were there at the end',
+  I5: 'foreign resources remaining at the end',
   I6: 'receipts that name the one before them',
   I7: 'writes in a protected environment',
-  I8: 'destroys that were looked at',
+  I8: 'destroys checked',
   I9: 'writes in scopes that more than one run had',
-  I10: 'messages and events that came again',
+  I10: 'redelivered messages and events',
   I11: 'runs',
   I12: 'questions',
 };
 
 export const invariants = Object.keys(judgedThings) as readonly Invariant[];
 
-/** Of everything that was seen so far. */
 export function judgedOf(simulator: Simulator): Judged {
   const { bench, sent, ours, ends } = simulator;
   const runs = runsOf(bench);
@@ -46,7 +44,7 @@ export function judgedOf(simulator: Simulator): Judged {
   };
 }
 
-/** Writes of the ledger lines of scopes of which more than one run had the lease. */
+/** Ledger writes in scopes that had more than one lease holder. */
 function writesInShared({ bench }: Simulator): number {
   const holders = new Map<string, Set<unknown>>();
   const writes = bench.memory.writes.filter(({ applied }) => applied);

@@ -10,23 +10,23 @@ const good = [
 ];
 
 const troubles: Readonly<Record<string, (simulator: Simulator) => Promise<void>>> = {
-  'a scope whose provider answers nothing but 500': async (simulator) => {
+  'a scope whose provider always returns 500': async (simulator) => {
     const broken = new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'The provider answers 500.' });
     simulator.bench.provider.faults.fail(({ name }) => name === 'bad', broken, Number.POSITIVE_INFINITY);
     simulator.bench.pull(8, 'bad', [{ id: 'bad', things: { bad: '1' } }]);
     await simulator.hook(pullHook('opened', 8, 'bad'));
   },
-  'a scope whose lease somebody holds for ever': async (simulator) => {
+  'a scope whose lease is never released': async (simulator) => {
     const { table } = simulator.bench.memory;
     const held = { holder: 'nobody', fence: 9, grantedAt: 0, expiresAt: Number.MAX_SAFE_INTEGER, sealedAt: 9, writeId: 'held' };
     await table.write({ pk: 'SCOPE#7101#main#preview#pr-8', sk: 'LEASE' }, { put: held }, { is: 'always' });
     simulator.bench.pull(8, 'bad', [{ id: 'bad', things: { bad: '1' } }]);
     await simulator.hook(pullHook('opened', 8, 'bad'));
   },
-  'messages that nobody can read': async (simulator) => {
+  'a flood of unreadable messages': async (simulator) => {
     for (let at = 0; at < 20; at += 1) simulator.again({ queue: at % 2 === 0 ? 'control' : 'lines', message: { format: 99, junk: at } as never, at: 0 });
   },
-  'a plan that nobody can read': async (simulator) => {
+  'an invalid plan': async (simulator) => {
     simulator.bench.pull(8, 'bad', [{ id: 'bad', things: { bad: { no: 'such form' } } }]);
     await simulator.hook(pullHook('opened', 8, 'bad'));
   },

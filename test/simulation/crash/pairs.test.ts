@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { jobs } from './jobs.ts';
 import { everyPair, pairIds, playPair } from './pairs.ts';
 
-/** Every so many pairs: `npm run test:crash` plays all of them. */
+/** Sampling interval. `npm run test:crash` runs every pair. */
 const every = 41;
 
-describe('two workers at one job, the second begun when the claim or the lease of the first was over', () => {
+describe("two workers on one job, after the first one's claim or lease has expired", () => {
   test.each(jobs.map((job) => [job.name, job] as const))('%s (I1 to I12)', async (_name, job) => {
     const ids = await pairIds(job);
     expect(ids.length).toBeGreaterThan(every);
@@ -17,7 +17,7 @@ describe('two workers at one job, the second begun when the claim or the lease o
     expect(broken).toEqual([]);
   });
 
-  test('have ids of their own', async () => {
+  test('pair ids are unique', async () => {
     const ids = await everyPair();
     expect(new Set(ids).size).toBe(ids.length);
     await expect(playPair('pair/nobody/1-2/claim')).rejects.toThrow(/there are pair\/<job>/);

@@ -1,6 +1,6 @@
 /**
- * Two workers at one job, at every pair of their calls: the first stands still until its claim is over, or its lease, the same message comes again
- * to a second, and when that one is so far, the first goes on. What a fault of one worker alone does not show (P1).
+ * Races two workers on one job (P1). The first stalls at a call, the message is redelivered to a second, and the first resumes when the second
+ * reaches a given call.
  */
 import { close, deliverDue, pastClaim, pastLease } from './cases/deliveries.ts';
 import { type Call, isWriteToProvider } from './gate.ts';
@@ -9,19 +9,19 @@ import { openSimulator, type Simulator } from './simulator.ts';
 import { thingsAt } from './story.ts';
 import { type Told, toldOf } from './told.ts';
 
-/** For how long the first worker stands still: not at all, until its claim is over, until its lease is. */
+/** How long the first worker stalls. */
 const pauses = { none: 0, claim: pastClaim, lease: pastLease } as const;
 type Pause = keyof typeof pauses;
 
-/** Of the calls of the second worker every thirteenth is tried, with each call of the first from another one on. */
+/** Samples every 13th call of the second worker, with a different offset for each call of the first. */
 const stride = 13;
 
-/** `pair/<job>/<call of the first>-<call of the second>/<pause>`; `end`: the second goes to its end, and whatever follows from it, too. */
+/** `pair/<job>/<first call>-<second call>/<pause>`. With `end`, the second worker and its follow-ups run to completion. */
 const idOf = (job: Job, first: number, second: number | 'end', pause: Pause): string => `pair/${job.name}/${first}-${second}/${pause}`;
 
 export const isPair = (id: string): boolean => id.startsWith('pair/');
 
-/** The calls that the worker of a job makes where nothing befalls it. */
+/** The calls that a job makes without faults. */
 async function callsOf(job: Job): Promise<Call[]> {
   const worker = await job.begin(openSimulator());
   const calls: Call[] = [];
@@ -32,7 +32,7 @@ async function callsOf(job: Job): Promise<Call[]> {
   return calls;
 }
 
-/** What has left for a provider has left: nobody stands still before that for long. While a claim is live, a second worker goes away at once. */
+/** Provider writes count as already sent, so no long stall precedes them. While the claim is live, a second worker returns at once. */
 export async function pairIds(job: Job): Promise<string[]> {
   const calls = await callsOf(job);
   return calls.flatMap((call, first) => [
@@ -50,7 +50,7 @@ const secondsOf = (calls: readonly Call[], first: number): (number | 'end')[] =>
 
 export const everyPair = async (): Promise<string[]> => (await Promise.all(jobs.map(pairIds))).flat();
 
-/** @throws Error that says what is known, where there is no such id. */
+/** @throws Error listing the valid forms if the id is unknown. */
 export async function playPair(id: string): Promise<Told> {
   const [, name, first, second, pause] = /^pair\/([\w-]+)\/(\d+)-(\d+|end)\/(none|claim|lease)$/.exec(id) ?? [];
   const job = jobs.find((one) => one.name === name);
@@ -72,7 +72,7 @@ export async function playPair(id: string): Promise<Told> {
   return told;
 }
 
-/** Whether each worker came to the call that it is to stand before. */
+/** Whether each worker reached its pause point. */
 interface Meeting {
   readonly first: boolean;
   readonly second: boolean;
@@ -95,7 +95,7 @@ async function meet(
   for (let count = 0; (at.second === undefined || count < at.second) && other.at; count += 1) await other.step();
   const both = at.second === undefined || other.at !== undefined;
   if (at.second === undefined) await deliverDue(simulator);
-  // A request of the second one has left by now, and is answered before anybody else is at it.
+  // The second worker's request is already in flight, so complete it first.
   if (other.at && isWriteToProvider(other.at)) await other.step();
   await one.run();
   await deliverDue(simulator);
@@ -103,7 +103,7 @@ async function meet(
   return { first: met, second: both };
 }
 
-/** At rest everything is as the job's run wants it, and a destroy leaves nothing. */
+/** Checks the final provider state, and that a destroy leaves nothing. */
 async function end(simulator: Simulator, job: Job): Promise<string[]> {
   const { bench } = simulator;
   await simulator.rest();

@@ -1,4 +1,4 @@
-/** Tells ids, pairs, cases and seeds in a thread of its own: one a processor. What it is given are ids, `seed/17` among them; what it answers is what each came to. */
+/** Worker thread that receives ids, such as `seed/17`, and posts a verdict for each. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { tellAny } from './tell-any.ts';
 import type { Told } from './told.ts';

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { playSeed } from './seeds.ts';
 import { stepText } from './simulator.ts';
 
-test('a seed is the same story each time, call by call', async () => {
+test('a seed always produces the same calls', async () => {
   const [one, other] = [await playSeed(3), await playSeed(3)];
   expect(one.trace.map(stepText)).toEqual(other.trace.map(stepText));
   expect(one.moves).toEqual(other.moves);
   expect((await playSeed(4)).trace.map(stepText)).not.toEqual(one.trace.map(stepText));
 });
 
-test('several functions at once, clocks up to 30 s off, faults and long pauses: I1 to I12 hold whatever the order', async () => {
+test('I1 to I12 hold with concurrency, 30 s of clock skew, faults and long pauses', async () => {
   const broken: string[] = [];
   let mixed = 0;
   for (let seed = 0; seed < 60; seed += 1) {

@@ -1,7 +1,4 @@
-/**
- * One interleaving by chance: several functions at once, each port call a point where a seeded scheduler decides who goes on and what befalls.
- * The same seed is the same story, call by call.
- */
+/** Runs concurrent functions under a seeded scheduler that picks the next call and its fault. Each seed is deterministic. */
 import { type Random, randomOf } from '../interleaving/random.ts';
 import { askedPeople, endAsked, push } from './asked-seeds.ts';
 import { type Fault, isWriteToProvider, type Still } from './gate.ts';
@@ -13,15 +10,13 @@ import type { Worker } from './worker.ts';
 
 export interface Seeded extends Told {
   readonly seed: number;
-  /** What was done and what befell, in order, in words. */
+  /** A readable log of actions and faults. */
   readonly moves: readonly string[];
 }
 
-/** The id of a seed, beside those of the enumeration. */
 export const seedId = (seed: number): string => `seed/${seed}`;
 export const seedOf = (id: string): number | undefined => (/^seed\/\d+$/.test(id) ? Number(id.slice('seed/'.length)) : undefined);
 
-/** How far a clock may be off, as the template has it, ms. */
 const mostOff = 30_000;
 const mostWorkers = 4;
 const deadly: readonly Exclude<Fault, Still>[] = ['before', 'after', 'lost', 'unsent', 'twice'];
@@ -31,14 +26,14 @@ export interface Scene {
   readonly random: Random;
   readonly moves: string[];
   readonly workers: Worker[];
-  /** Faults that may still befall. */
+  /** The remaining fault budget. */
   faults: number;
-  /** Names of the newest commits of pull requests 7 and 8. */
+  /** Commit counter, used in commit names. */
   commits: number;
   readonly heads: Map<number, string>;
 }
 
-/** A plan of two to five lines; some take from an earlier one, and pull request 8 wants a thing that 7 may want, too. */
+/** Two to five lines, some using earlier outputs. Pull requests 7 and 8 may compete for a resource. */
 function planOf({ random, commits }: Scene, pull: number): object[] {
   const count = 2 + random.below(4);
   return Array.from({ length: count }, (_, at) => {
@@ -63,7 +58,7 @@ const isOpen = ({ simulator }: Scene, pull: number): boolean => simulator.bench.
 
 type People = readonly ((scene: Scene) => Promise<string>)[];
 
-/** What people do about pull requests. */
+/** User actions on pull requests. */
 const ofPulls: People = [
   async (scene) => {
     await commit(scene, 7);
@@ -86,7 +81,7 @@ const ofPulls: People = [
   },
 ];
 
-/** What happens wherever something is released. */
+/** Events common to all environments. */
 const anywhere: People = [
   async ({ simulator, random }) => {
     const things = simulator.bench.provider.things();
@@ -111,7 +106,7 @@ const anywhere: People = [
   },
 ];
 
-/** One call of one of those at work, and what befalls it. */
+/** Releases one call of a running worker, possibly with a fault. */
 async function step({ random, workers, ...scene }: Scene & { faults: number }): Promise<number> {
   const worker = random.one(workers);
   const fault = scene.faults > 0 && random.chance(0.02) ? random.one(deadly) : undefined;
@@ -120,7 +115,7 @@ async function step({ random, workers, ...scene }: Scene & { faults: number }): 
   return fault ? 1 : 0;
 }
 
-/** Time passes: seconds, or longer than any claim or lease. Whatever has been checked against a deadline has left by then (design, section 4). */
+/** Advances the clock by seconds or past any lease. Writes that passed their deadline check are completed first. */
 async function wait(scene: Scene): Promise<void> {
   const { simulator, random, workers } = scene;
   const long = random.chance(0.15);
@@ -145,11 +140,11 @@ async function interleave(scene: Scene, people: People, most: number): Promise<v
     else if (queues.nextAt() !== undefined) clock.set(Math.max(clock.now(), queues.nextAt() as number));
     else if (left === 0) break;
   }
-  // The last fault was the last.
+  // No more faults from here on.
   for (const worker of workers) await worker.run();
 }
 
-/** Plays a seed, lets everything come to rest, and judges as at the end of every story. Every third is of production, where people are asked. */
+/** Runs a seed and the final checks. Every third seed uses a protected environment. */
 export async function playSeed(seed: number): Promise<Seeded> {
   const random = randomOf(seed);
   const simulator = openSimulator();
@@ -166,7 +161,7 @@ export async function playSeed(seed: number): Promise<Seeded> {
   return { ...told, seed, moves: scene.moves };
 }
 
-/** Pull request 8 is closed and 7 is open at its head, which is released: all that a release and a destroy must hold is judged. */
+/** Closes pull request 8, releases 7 and runs the final checks. */
 async function endPulls(scene: Scene): Promise<readonly string[]> {
   const { simulator } = scene;
   if (isOpen(scene, 8)) {
@@ -180,7 +175,7 @@ async function endPulls(scene: Scene): Promise<readonly string[]> {
     await simulator.rest();
   }
   const where = { pull: 7, commit: scene.heads.get(7) as string };
-  // Whoever removed things at the console may have done so after the last run.
+  // Resources may have been deleted by hand after the last run.
   await release(simulator, where);
   const broken = simulator.judge();
   return broken.length > 0 ? broken : lastly(simulator, where);

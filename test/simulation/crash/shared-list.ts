@@ -1,17 +1,17 @@
 import type { ProviderHttp } from '../../../shared/model/op/op.ts';
 
-/** What is in the list from the beginning, and nobody of ours put there. */
+/** An existing list item that Lockkeeper does not manage. */
 export const theirs = 'https://theirs.example';
 
 /** One object of a provider with a list in it, which is read and written as a whole. */
 export interface SharedList {
   readonly http: ProviderHttp;
-  /** The world begins again: it holds what it held at first. */
+  /** Resets the list. */
   begin(): void;
   items(): readonly string[];
   /** How often it was written. */
   writes(): number;
-  /** Told of each write, and of what it puts into the list or takes out of it. */
+  /** Called on each write with the added and removed items. */
   wrote: (moved: readonly string[]) => void;
 }
 

@@ -15,7 +15,7 @@ async function told(): Promise<{ trace: string[]; broken: string[]; names: strin
   return { trace: simulator.trace.map(stepText), broken: simulator.judge(), names: simulator.bench.provider.names() };
 }
 
-test('the same story is the same trace, byte for byte', async () => {
+test('the same scenario produces an identical trace', async () => {
   const [one, other] = [await told(), await told()];
   expect(one.trace).toEqual(other.trace);
   expect(one.broken).toEqual([]);
@@ -25,7 +25,7 @@ test('the same story is the same trace, byte for byte', async () => {
   );
 });
 
-test('a worker that dies in the middle leaves its message, and another one ends the work', async () => {
+test('another worker finishes the message of a crashed one', async () => {
   const simulator = openSimulator();
   simulator.bench.pull(7, 'one', chain);
   await simulator.hook(pullHook('opened', 7, 'one'));

@@ -1,7 +1,4 @@
-/**
- * The simulator: the real handlers around the ports in memory, one clock, and a gate at which every port call stands until somebody lets it
- * happen (design, section 6; the method is told in docs/reliability.md). Nothing here knows the time of day or chance.
- */
+/** The crash simulator: the real handlers on the in-memory harness, with every port call held at a gate. Fully deterministic. */
 import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2, SQSBatchResponse } from 'aws-lambda';
 import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
@@ -23,66 +20,66 @@ import { type Call, type Fault, isWriteToProvider, nameOf, openGate } from './ga
 import type { Hook } from './hooks.ts';
 import { type Worker, workerOf } from './worker.ts';
 
-/** With a `provider` of its own, nobody watches what is sent: whoever gives one judges it. */
+/** A custom `provider` is not observed; the caller must check its writes. */
 export interface SimulatorOptions extends Omit<WorkbenchParts, 'fates' | 'skewed'> {
-  /** An AWS account where it is not said. */
+  /** Default: `deployed`. */
   readonly stack?: 'embedded' | 'deployed';
 }
 
 export interface Simulator extends Seen {
   readonly bench: Workbench;
-  /** Every call that went through the gate, in order, and what befell it. */
+  /** Every call in order, with any injected fault. */
   readonly trace: { readonly call: Call; readonly fault: Fault | undefined; readonly what: string }[];
-  /** What befalls a call that nobody steps through by hand, by its number in the trace; undefined: nothing. */
+  /** Chooses a fault for calls that the test does not step through manually. */
   fate: (call: Call, number: number) => Fault | undefined;
-  /** Messages that stay where they are until nothing else moves: a queue that is behind. */
+  /** Matching messages are delayed until nothing else can run. */
   hold: ((mail: Mail) => boolean) | undefined;
-  /** Writes beside those to providers that a deadline alone guards. */
+  /** Writes protected only by a deadline, in addition to provider writes. */
   guardedByTime: (call: Call) => boolean;
-  /** What somebody does when a function comes to stand still that is to be overtaken. */
+  /** Runs while a function is stalled by the `overtaken` fault. */
   meanwhile: (() => Promise<void>) | undefined;
-  /** Names of what somebody removed at the provider's console: a ledger may have it for ever, where no plan wants it any more. */
+  /** Resources deleted by hand. Their entries may remain if no plan declares them. */
   readonly removed: Set<string>;
-  /** How long each delivery takes, ms: none where it is not said. */
+  /** Duration of each delivery in ms. Default: 0. */
   pace: number;
   /** How far the clock of the next function is off, ms. */
   skew: () => number;
-  /** GitHub sends this. What is not answered 202 is sent again, under the same id, when everything is at rest. */
+  /** Starts a webhook. Unless it gets a 202, it is redelivered with the same id once the system is idle. */
   send(hook: Hook): Promise<Worker>;
-  /** Sends it, and lets the function run. */
+  /** Sends a webhook and runs its handler to completion. */
   hook(hook: Hook): Promise<void>;
-  /** What a button of the newest card sends: somebody may have it before their eyes long after the card was changed. */
+  /** Captures a button's payload from the newest card, so that it can be clicked after the card has changed. */
   button(press: Press): Pressed;
-  /** Somebody presses a button of the newest card, or the one that they have before their eyes; a click that is refused or unanswered is made again. */
+  /** Clicks a button on the newest card, or a captured one. Failed clicks are retried. */
   click(press: Press | Pressed): Promise<void>;
-  /** Slack sends this, whatever it holds. */
+  /** Sends an arbitrary Slack payload. */
   interact(payload: object, what?: string): Promise<void>;
-  /** The next message that fits, at its time, its function started and standing before its first call. @throws Error where none fits. */
+  /** Starts the next matching message's worker, paused before its first call. @throws Error if none matches. */
   take(match?: (mail: Mail) => boolean): Promise<Worker>;
-  /** One of the messages that are due, by chance. */
+  /** Starts a random due message. */
   takeAny(below: (count: number) => number): Promise<Worker>;
   /** The schedule fires: `tick` every few minutes, `night` once a day. */
   schedule(which?: 'tick' | 'night'): Promise<Worker>;
   /** Puts a copy of a message into its queue. */
   again(mail: Mail, seconds?: number): void;
-  /** Delivers until no message is left, then lets whoever stood still go on, until nothing moves. */
+  /** Delivers all messages and resumes stalled workers until nothing is left. */
   quiet(): Promise<void>;
-  /** Quiet, and the schedule as often as it takes: what a deployed stack does within a few hours. */
+  /** Drains the queues and runs the schedule repeatedly, as an installation would over a few hours. */
   rest(): Promise<void>;
-  /** What is broken, a sentence each, that begins with the name of the invariant: `I9: …`; with `thrown: …` where a job fell over the code itself. */
+  /** Each violation starts with its invariant (`I9: …`), or `thrown: …` for an unexpected error. */
   judge(): string[];
-  /** What has been judged at an end: second applies, destroys, and what came again. */
+  /** How many second applies, destroys and redeliveries the final checks covered. */
   readonly ends: { I3: number; I8: number; I10: number };
   /** Every message that was ever delivered. */
   readonly delivered: Mail[];
-  /** Every webhook and click that was ever sent comes again, as it was. @returns how many. */
+  /** Resends every webhook and click, and returns the count. */
   resend(): Promise<number>;
 }
 
-/** How long SQS hides a message that was taken, seconds: six times the function's time-out, as the template has it. */
+/** The SQS visibility timeout in seconds, as in the template. */
 const hidden = (6 * houseTiming.functionTimeout) / 1000;
 
-/** More deliveries than any story needs: one that does not come to rest is broken (I11), and does not hang. */
+/** Turns a livelock into an I11 violation. */
 const mostDeliveries = 500;
 const mostSweeps = 12;
 
@@ -93,15 +90,14 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
   const { clock, queues } = bench;
   const handlers = handlersOf(bench);
   const standing: Worker[] = [];
-  /** What nobody has answered as it wants to be answered. */
+  /** Events to redeliver because they got no successful response. */
   const unanswered: (() => Promise<Worker>)[] = [];
-  /** Sends again what was ever sent. */
   const resends: (() => Promise<Worker>)[] = [];
   let deliveries = 0;
   let hooks = 0;
   let records = 0;
 
-  /** Starts a function, and waits until it stands at its first call, or is over without one. */
+  /** Starts a function and waits for its first call or its end. */
   async function start(what: string, work: () => Promise<unknown>, { ended, died }: { ended: (answer: unknown) => void; died: () => void }): Promise<Worker> {
     const before = gate.count();
     let over = false;
@@ -123,7 +119,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
       },
       async paused(how) {
         standing.push(worker);
-        // Nobody waits for an answer that does not come: the message, or the event, is there again for another function.
+        // The sender times out and redelivers the message or event.
         died();
         if (how !== 'overtaken') return;
         const own = /"run":"(\w+)"/.exec(what)?.[1];
@@ -156,7 +152,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
           settled = true;
           const failed = answer instanceof Error || ((answer as SQSBatchResponse | undefined)?.batchItemFailures ?? []).length > 0;
           if (!failed) return;
-          clock.advance(1); // a message that is handed back at once still takes its time
+          clock.advance(1); // Even an immediate retry takes time.
           putBack(queues, mail, received, away ?? hidden);
         },
         died() {
@@ -168,7 +164,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     );
   }
 
-  /** An event from outside: sent again until it is answered as it wants to be. */
+  /** Sends an external event, and redelivers it until it succeeds. */
   async function event(
     what: string,
     request: () => APIGatewayProxyEventV2,
@@ -191,7 +187,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     });
   }
 
-  /** A schedule's event that fails comes again by its next one. */
+  /** A failed scheduled event is not retried; the next one takes its place. */
   const scheduled = (which: 'tick' | 'night' = 'tick'): Promise<Worker> =>
     start(`schedule ${which}`, () => handlers.schedule(which), { ended: () => undefined, died: () => undefined });
 
@@ -259,10 +255,11 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     again: (mail, seconds = 0) => queues.deliver(mail, seconds),
     async quiet() {
       for (let count = 0; ; count += 1) {
-        if (count > mostDeliveries) throw new Error(`I11: still no quiet after ${mostDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`);
+        if (count > mostDeliveries)
+          throw new Error(`I11: the queues are not empty after ${mostDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`);
         if (queues.waiting().some((mail) => !simulator.hold?.(mail))) await (await simulator.take((mail) => !simulator.hold?.(mail))).run();
         else if (standing.length > 0) {
-          // Longer than any lease, with the clocks as far apart as they may be.
+          // Expire every lease, even with maximum clock skew.
           clock.advance(houseTiming.leaseTtl + 3 * houseTiming.skew);
           await standing.shift()?.run();
         } else if (simulator.hold) simulator.hold = undefined;
@@ -284,6 +281,5 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
   return simulator;
 }
 
-/** One step of a trace, in words. */
 export const stepText = ({ call, fault, what }: Simulator['trace'][number], number: number): string =>
   `${String(number).padStart(4, '0')} function ${call.worker} (${what.slice(0, 60)}) ${nameOf(call)} ${call.about.slice(0, 120)}${fault ? `  <- ${fault}` : ''}`;

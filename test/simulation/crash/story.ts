@@ -1,4 +1,4 @@
-/** What a story is, and how each of them ends: a second apply writes nothing, everything that was ever sent comes again, a destroy leaves nothing. */
+/** Crash scenarios and their common final checks. */
 import type { Run } from '../../../shared/model/run/run.ts';
 import { abandonedClaims, disagreements } from '../../support/ports/agreement.ts';
 import type { Workbench } from '../../support/ports/workbench.ts';
@@ -10,45 +10,45 @@ import { pullHook, pushHook, shaOf } from './hooks.ts';
 import type { Simulator, SimulatorOptions } from './simulator.ts';
 
 export interface Story {
-  /** In the ids of its calls. */
+  /** Used in ids. */
   readonly name: string;
   /** One sentence. */
   readonly about: string;
-  /** The world it is told in, made afresh each time, where it is not the usual one. */
+  /** Creates fresh simulator options for each run. */
   readonly world?: () => SimulatorOptions;
-  /** What stands before it begins; nothing befalls it. */
+  /** Setup, run without faults. */
   readonly before?: (simulator: Simulator) => Promise<void>;
-  /** What is told, and what faults befall. */
+  /** The part into which faults are injected. */
   readonly play: (simulator: Simulator) => Promise<void>;
-  /** What makes another run of its scope. @returns what is to be released then, where that is another commit. */
+  /** Starts a competing run in the scope. Returns the new target if the commit changes. */
   readonly overtake: (simulator: Simulator) => Promise<Where | undefined>;
-  /** Writes that a deadline alone guards: one that has left has left, and whoever stands still has sent it (design, section 4). */
+  /** Writes protected only by a deadline. They count as already sent when a function stalls. */
   readonly guardedByTime?: (call: Call) => boolean;
-  /** What must hold at its end, whatever befell, in sentences that begin with the name of an invariant. */
+  /** Returns violations after the scenario, each starting with an invariant id. */
   readonly after: (simulator: Simulator, befallen: Befallen) => string[] | Promise<string[]>;
-  /** What no oracle sees and must hold when all is over, whatever befell, in sentences of the same kind. The pull request is closed by then, where there is one. */
+  /** Like `after`, but called after the final checks have closed the pull request. */
   readonly closed?: (simulator: Simulator) => string[] | Promise<string[]>;
-  /** How the world is set right that a fault has failed, released again and taken down. */
+  /** What the final checks release and destroy. */
   readonly where: Where;
 }
 
-/** What a story is about: a pull request at a commit, or the default branch. */
+/** A commit of a pull request or the default branch. */
 export interface Where {
   readonly pull?: number;
   readonly commit: string;
-  /** Names of the things that must be there at the end, sorted; undefined: whatever is there. */
+  /** Sorted names of the expected resources. Not checked if undefined. */
   readonly things?: readonly string[];
 }
 
 export interface Befallen {
   readonly fault: Fault | undefined;
-  /** The call whose turn it was: `port.method`. */
+  /** The affected call, as `port.method`. */
   readonly call: string | undefined;
-  /** Only a provider, or a source of secrets, that did not answer may fail a run: a death, a pause or a store's silence costs time and nothing else. */
+  /** True only for provider and secret store faults. Other faults must only cost time. */
   readonly mayFail: boolean;
-  /** Another run took the scope and ended meanwhile: what it wants is what is there. */
+  /** Another run took the scope, so its result is the expected state. */
   readonly overtaken: boolean;
-  /** What that one released, where that is another commit. */
+  /** That run's target, if it is another commit. */
   readonly by?: Where | undefined;
 }
 
@@ -60,13 +60,12 @@ export const thingsAt = (bench: Workbench): string[] =>
 
 const newestOf = (runs: readonly Run[]): Run | undefined => [...runs].sort((one, other) => (one.startedAt < other.startedAt ? -1 : 1)).at(-1);
 
-/** The run that began last, of those that do the work. */
 export const newest = ({ bench }: Simulator): Run | undefined => newestOf(runsOf(bench));
 
-/** Somebody who may says yes. */
+/** A click by an eligible approver. */
 export const approve = { user: 'U0000ROBIN', button: 'Approve' } as const;
 
-/** Approves whatever is asked, until nobody asks any more. */
+/** Approves until no request is pending. */
 export async function approveAll(simulator: Simulator): Promise<void> {
   for (let times = 0; times < 4 && runsOf(simulator.bench).some(({ phase }) => phase === 'awaiting'); times += 1) {
     await simulator.click(approve);
@@ -74,7 +73,7 @@ export async function approveAll(simulator: Simulator): Promise<void> {
   }
 }
 
-/** The pull request's head, or the branch's tip, is told of once more. */
+/** Sends another webhook for the target's commit. */
 export async function release(simulator: Simulator, { pull, commit }: Where): Promise<Run> {
   simulator.bench.clock.advance(1000);
   await simulator.hook(pull === undefined ? pushHook(commit) : pullHook('synchronize', pull, commit));
@@ -83,7 +82,7 @@ export async function release(simulator: Simulator, { pull, commit }: Where): Pr
   return newest(simulator) as Run;
 }
 
-/** The end of a story that was told. @returns what is broken, in sentences. */
+/** Returns all violations at the end of a scenario. */
 export async function ending(simulator: Simulator, story: Story, befallen: Befallen): Promise<string[]> {
   simulator.fate = () => undefined;
   const overtaken = befallen.overtaken ? overtook(simulator) : [];
@@ -94,7 +93,7 @@ export async function ending(simulator: Simulator, story: Story, befallen: Befal
   return [...agreed(simulator), ...forsaken(simulator, befallen), ...((await story.closed?.(simulator)) ?? [])];
 }
 
-/** At the end table, bucket and provider say the same, no secret can be opened any more, and no message is left. */
+/** Checks that table, bucket and provider agree, and that no run secrets or messages remain. */
 function agreed({ bench, ours, removed }: Simulator): string[] {
   const strangers = bench.provider.things().filter(({ id }) => !ours.has(id));
   return disagreements(
@@ -105,13 +104,13 @@ function agreed({ bench, ours, removed }: Simulator): string[] {
     .map((one) => `agreement: ${one}`);
 }
 
-/** A death between the removal of an entry and that of its claim leaves that one claim, free for whoever comes next (P4). Of two runs each may leave one. */
+/** A crash between removing an entry and its claim leaves a reclaimable claim (P4). Allows one per run. */
 function forsaken({ bench }: Simulator, { fault, overtaken }: Befallen): string[] {
   const claims = abandonedClaims(bench);
   return claims.length <= (fault === undefined ? 0 : overtaken ? 2 : 1) ? [] : [`P4: ${claims.length} claims are left of what is gone`];
 }
 
-/** Whoever came between is over and complete, and what another run left behind in its scope stops nobody. One that came late has given way. */
+/** Checks that the overtaking run completed despite the stalled one. */
 function overtook({ bench }: Simulator): string[] {
   const runs = runsOf(bench).filter(({ outcome }) => outcome !== 'superseded');
   const run = newestOf(runs);
@@ -119,8 +118,8 @@ function overtook({ bench }: Simulator): string[] {
 }
 
 /**
- * Every end, from whatever rest: a release is complete, the next one writes nothing (I3), what ever came changes nothing when it comes again
- * (I10), and of a pull request that is closed nothing is left (I8). @returns what is broken, in sentences.
+ * Checks that a release completes, a second one writes nothing (I3), replaying all events changes nothing (I10), and a destroy leaves nothing
+ * (I8). Returns the violations.
  */
 export async function lastly(simulator: Simulator, where: Where): Promise<string[]> {
   const { bench } = simulator;
@@ -140,13 +139,12 @@ export async function lastly(simulator: Simulator, where: Where): Promise<string
   return [...wrong, ...gone(simulator, where), ...simulator.judge()];
 }
 
-/** Whether this run has made what is to be there. */
 const isReleased = (run: Run | undefined, { commit }: Where): boolean =>
   run?.outcome === 'complete' && run.commit === shaOf(commit) && run.intent !== 'plan' && run.intent !== 'prune';
 
 const completed = (run: Run): string[] => (run.outcome === 'complete' ? [] : [`I11: after the last fault a release ends ${run.outcome} in ${run.phase}`]);
 
-/** A pull request that is open is closed, and one that is closed is opened again: what is under way is another kind of run. */
+/** Closes an open pull request or reopens a closed one, which starts the opposite kind of run. */
 export async function turn(simulator: Simulator, where: Where): Promise<undefined> {
   const { code } = simulator.bench;
   const found = code.pulls.get(where.pull as number);
@@ -158,7 +156,7 @@ export async function turn(simulator: Simulator, where: Where): Promise<undefine
   return undefined;
 }
 
-/** Closes the pull request, and says so. */
+/** Closes the pull request and sends the webhook. */
 export async function close(simulator: Simulator, { pull, commit }: Where): Promise<void> {
   const { code } = simulator.bench;
   const found = code.pulls.get(pull as number);
@@ -166,7 +164,7 @@ export async function close(simulator: Simulator, { pull, commit }: Where): Prom
   await simulator.hook(pullHook('closed', pull as number, commit));
 }
 
-/** I8: nothing is managed in the pull request's scope, and nothing that we made is there but what another scope has. */
+/** I8: the scope's ledger is empty, and every remaining resource of ours belongs to another scope. */
 export function gone({ bench, ours, ends }: Simulator, { pull }: Where): string[] {
   ends.I8 += 1;
   const items = bench.memory.items();
@@ -180,10 +178,10 @@ export function gone({ bench, ours, ends }: Simulator, { pull }: Where): string[
   ];
 }
 
-/** I10: every message and every event that ever came comes again, and changes nothing. */
+/** I10: redelivering every message and event changes nothing. */
 async function replayed(simulator: Simulator): Promise<string[]> {
   const before = worldOf(simulator);
-  // A message that was delivered more than once comes once more all the same.
+  // Replay each distinct message once.
   const delivered = new Map(
     simulator.delivered.map(({ dead: _dead, received: _received, ...mail }) => [`${mail.queue} ${JSON.stringify(mail.message)}`, mail]),
   );

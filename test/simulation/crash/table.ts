@@ -1,4 +1,4 @@
-/** What came of many that were told, as text. */
+/** Formats the summary of a crash test run. */
 import { styleText } from 'node:util';
 import { faults } from './enumerate.ts';
 import { invariants, judgedThings } from './judged.ts';
@@ -6,7 +6,7 @@ import type { Verdict } from './replay.ts';
 import { stories } from './stories/stories.ts';
 import { kinds } from './tell-any.ts';
 
-/** How many held, of how many. Where nothing befell nothing was tried. */
+/** Passed out of total, excluding runs where the fault was not injected. */
 function heldOf(verdicts: readonly Verdict[]): string {
   const tried = verdicts.filter(({ befell, broken }) => befell || broken.length > 0);
   const held = tried.filter(({ broken }) => broken.length === 0).length;
@@ -14,7 +14,7 @@ function heldOf(verdicts: readonly Verdict[]): string {
   return held < tried.length && process.stdout.isTTY ? styleText('red', text) : text;
 }
 
-/** Stories down, faults across; what is beside them below. */
+/** One row per scenario and one column per fault, followed by pairs, cases and seeds. */
 export function tableOf(verdicts: readonly Verdict[]): string {
   const widest = Math.max(...stories.map(({ name }) => name.length));
   const told = stories.filter(({ name }) => verdicts.some(({ id }) => id.startsWith(`${name}/`)));
@@ -31,7 +31,6 @@ export function tableOf(verdicts: readonly Verdict[]): string {
   ].join('\n');
 }
 
-/** How often each invariant had something to judge, and how much: where it had nothing, silence says nothing. */
 export function judgedText(verdicts: readonly Pick<Verdict, 'judged'>[]): string {
   const rows = invariants.map((invariant) => {
     const counts = verdicts.map(({ judged }) => judged[invariant]);
@@ -39,5 +38,5 @@ export function judgedText(verdicts: readonly Pick<Verdict, 'judged'>[]): string
     const all = counts.reduce((sum, count) => sum + count, 0);
     return `${invariant.padEnd(4)} ${String(had).padStart(7)} ${String(all).padStart(9)} ${judgedThings[invariant]}`;
   });
-  return [`had something to judge, of ${verdicts.length}, and how much:`, ...rows].join('\n');
+  return [`invariant coverage in ${verdicts.length} runs:`, ...rows].join('\n');
 }

@@ -5,17 +5,16 @@ import { isPair, playPair } from './pairs.ts';
 import { playSeed, seedOf } from './seeds.ts';
 import type { Told } from './told.ts';
 
-/** What a case is called among the ids. */
 export const caseId = (name: string): string => `case/${name}`;
 
-/** How the rows of the table beside the stories are told by their ids. */
+/** Classifies ids for the extra rows of the summary. */
 export const kinds: Readonly<Record<string, (id: string) => boolean>> = {
   pairs: isPair,
   cases: (id) => id.startsWith(caseId('')),
   seeds: (id) => seedOf(id) !== undefined,
 };
 
-/** Tells a story with one fault, a pair of workers, a case, or a seed. @throws Error that says what is known, where there is no such id. */
+/** Runs a scenario, pair, case or seed. @throws Error if the id is unknown. */
 export async function tellAny(id: string): Promise<Told> {
   const seed = seedOf(id);
   if (seed !== undefined) return playSeed(seed);

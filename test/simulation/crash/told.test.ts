@@ -9,25 +9,25 @@ import { judgedText, tableOf } from './table.ts';
 
 const changes = [{ id: 'a', things: { a: '1' } }];
 
-test('what is thrown is no finding of an invariant, and is broken all the same', async () => {
+test('an exception fails a case without counting as an invariant violation', async () => {
   const fails = async (): Promise<never> => Promise.reject(new TypeError('nothing here'));
   expect((await playCase({ play: fails }))[0]).toMatch(/^thrown: TypeError: nothing here/);
   const finds = async (): Promise<never> => Promise.reject(new Error('I2: something is left'));
   expect((await playCase({ play: finds }))[0]).toBe('I2: something is left');
 });
 
-test('a job that falls over the code itself is told of, whatever it comes to', async () => {
+test('an unexpected job error is reported whatever the outcome', async () => {
   const find: typeof exampleRegistry.find = () => {
     throw new TypeError('find is no function');
   };
   const broken = await playCase({ options: { registry: { ...exampleRegistry, find } }, play: (simulator) => open(simulator, changes) });
-  expect(broken).toContain('thrown: a job failed of: find is no function');
+  expect(broken).toContain('thrown: job failed: find is no function');
 });
 
-test('a case ends as a story does: applied again, told of again, and taken down', async () => {
+test('a case ends with the same final checks as a scenario', async () => {
   const asIs = async (simulator: Parameters<typeof open>[0]): Promise<void> => open(simulator, changes);
   expect(await playCase({ play: asIs })).toEqual([]);
-  // Somebody takes away what was made when everything is at rest: the next apply has something to do, and nobody may say that it has not.
+  // Deleting a resource gives the second apply something to write, which must be detected.
   const broken = await playCase({
     async play(simulator) {
       await open(simulator, changes);
@@ -44,7 +44,7 @@ test('a case ends as a story does: applied again, told of again, and taken down'
   expect(broken).toEqual(expect.arrayContaining([expect.stringMatching(/^I3: a second apply sent POST a/)]));
 });
 
-test('the table counts what held of what befell, and says how often each invariant had something to judge', async () => {
+test('the summary counts injected faults and invariant coverage', async () => {
   const { judged } = await tell(stories[0] as (typeof stories)[number]);
   const verdict = { broken: [], deliveries: 1, befell: true, judged };
   const verdicts = [

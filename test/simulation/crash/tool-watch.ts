@@ -1,7 +1,4 @@
-/**
- * What must hold of infrastructure tools, each of which is at work in a process of its own (P9): told by when each began and ended, in numbers of
- * writes that the table had taken by then. Whoever watches also sends what the runner tells of an end, as EventBridge may: once, twice, never, late.
- */
+/** Checks P9 from each tool job's start and end, measured in table writes. Also sends end events as EventBridge might: once, twice, never or late. */
 import { tokenVariable } from '../../../shared/iac/jobs/job-environment.ts';
 import { parseToolToken } from '../../../shared/iac/jobs/tool-token.ts';
 import type { ToolProcess } from '../../support/ports/memory-tool-runner.ts';
@@ -9,11 +6,9 @@ import type { Workbench } from '../../support/ports/workbench.ts';
 import { setTo } from '../property/oracles/table-writes.ts';
 
 export interface ToolWatch {
-  /** What is broken, a sentence each. */
   broken(): Promise<string[]>;
 }
 
-/** A tool at work. */
 interface Spell {
   readonly job: string;
   readonly run: string;
@@ -22,7 +17,7 @@ interface Spell {
   until: number;
 }
 
-/** Seconds after which each of four notices comes; the third never does. */
+/** Delivery delays in seconds, cycled across jobs. The third job's event is lost. */
 const notices: readonly (readonly number[])[] = [[1], [1, 2], [], [600]];
 
 export function watchTools(bench: Workbench): ToolWatch {
@@ -51,7 +46,7 @@ export function watchTools(bench: Workbench): ToolWatch {
     }
   }
 
-  /** A port's method, after which somebody looks who has begun and who has ended. */
+  /** Wraps a port method to record the jobs that start or end during it. */
   const seen =
     <Given extends unknown[], Answer>(method: (...given: Given) => Promise<Answer>) =>
     async (...given: Given): Promise<Answer> => {
@@ -67,13 +62,13 @@ export function watchTools(bench: Workbench): ToolWatch {
 
   return {
     async broken() {
-      // Whoever waits for work looks once more whether there is any.
+      // Let waiting jobs check their mailbox once more.
       await runner.step();
       const working = runner.processes().filter(({ at }) => at === 'working');
       return [
         ...besideEachOther(spells),
         ...underAnothersLease(bench, spells),
-        ...working.map(({ job }) => `P9: ${job} is at work when all is at rest`),
+        ...working.map(({ job }) => `P9: ${job} is still running at the end`),
         ...openRecords(bench),
       ];
     },
@@ -85,10 +80,10 @@ const besideEachOther = (spells: readonly Spell[]): string[] =>
     spells
       .slice(at + 1)
       .filter((other) => other.root === one.root && other.from < one.until)
-      .map((other) => `P9: ${one.job} and ${other.job} were at work on ${one.root} at once`),
+      .map((other) => `P9: ${one.job} and ${other.job} ran on ${one.root} at the same time`),
   );
 
-/** I9: the lease that a tool works under is its run's until another one has it, and that one marks it sealed only when the tool has ended. */
+/** I9: a lease must not be released, or fenced by a new holder, while the old holder's tool is running. */
 function underAnothersLease({ memory }: Workbench, spells: readonly Spell[]): string[] {
   const lease = { holder: '', fence: 0, sealedAt: -1, released: false };
   const wrong = new Set<string>();
@@ -101,8 +96,8 @@ function underAnothersLease({ memory }: Workbench, spells: readonly Spell[]): st
     }
     const working = spells.filter(({ from, until }) => from <= at && at < until);
     for (const { job, run } of working) {
-      if (lease.released) wrong.add(`P9: ${job} was at work when the lease was given back`);
-      else if (lease.sealedAt === lease.fence && lease.holder !== run) wrong.add(`I9: ${job} was at work under the sealed lease of ${lease.holder}`);
+      if (lease.released) wrong.add(`P9: ${job} was running when the lease was given back`);
+      else if (lease.sealedAt === lease.fence && lease.holder !== run) wrong.add(`I9: ${job} was running under the sealed lease of ${lease.holder}`);
     }
   }
   return [...wrong];
@@ -112,4 +107,4 @@ const openRecords = ({ memory }: Workbench): string[] =>
   memory
     .items()
     .filter((item) => item.sk.startsWith('LEDGER#') && item['external'] !== undefined && (item['external'] as { ended?: number }).ended === undefined)
-    .map(({ pk, sk }) => `P9: the record of a tool job is open in ${pk} ${sk} when all is at rest`);
+    .map(({ pk, sk }) => `P9: the record of a tool job is open in ${pk} ${sk} when idle`);

@@ -2,37 +2,34 @@
 import { type Call, type Fault, nameOf, type Still, type Visitor } from './gate.ts';
 
 export interface Worker {
-  /** What it works on, in words. */
+  /** Describes the message or event. */
   readonly what: string;
-  /** The call it stands before; undefined: its function is over, or dead. */
+  /** The held call; undefined once the function has ended or crashed. */
   readonly at: Call | undefined;
-  /** Lets that one call happen, or meet its fault, and waits until the function stands at the next, or is over. */
+  /** Releases the held call, optionally with a fault, and waits for the next call or the end. */
   step(fault?: Exclude<Fault, Still>): Promise<void>;
-  /**
-   * Lets calls happen until it stands before one that matches: by `port.method` and, behind a space, a text of what is given
-   * (`table.write "sk":"LEASE"`). @throws Error when its function is over first.
-   */
+  /** Runs until just before a matching call, such as `table.write "sk":"LEASE"`. @throws Error if the function ends first. */
   until(match: string | ((call: Call) => boolean)): Promise<void>;
-  /** Lets all of its calls happen, to its end or to where it is made to stand still. */
+  /** Runs until the function ends or is stalled. */
   run(): Promise<void>;
-  /** Nothing it still does has an effect; its message comes again when the queue shows it again. */
+  /** Crashes the function. Its message returns after the visibility timeout. */
   die(): void;
 }
 
-/** What a worker tells whoever started it. */
+/** Callbacks from a worker to the simulator. */
 export interface Watch {
-  /** Asked before each call that nobody has given a fault: what befalls it. */
+  /** Chooses the fault for a call that has no explicit one. */
   readonly fate: (call: Call) => Fault | undefined;
-  /** Whether nobody stands still before a call: its sender is guarded by time alone. */
+  /** Whether the call counts as already sent, so that no stall can precede it. */
   readonly hasLeft: (call: Call) => boolean;
-  /** Told of each call that goes through the gate. */
+  /** Called for each released call. */
   readonly saw: (call: Call, fault: Fault | undefined) => void;
   readonly died: () => void;
-  /** It stands still from now on, until somebody lets it run again. */
+  /** Called when the worker stalls. */
   readonly paused: (how: Still) => Promise<void>;
 }
 
-/** What a call must be, told as a text (`port.method text of what is given`) or judged by a function. */
+/** Accepts a predicate, or `port.method` followed by optional argument text. */
 export function fitting(match: string | ((call: Call) => boolean)): (call: Call) => boolean {
   if (typeof match !== 'string') return match;
   const [name, ...texts] = match.split(' ');
@@ -41,12 +38,11 @@ export function fitting(match: string | ((call: Call) => boolean)): (call: Call)
 
 export function workerOf(what: string, visitor: Visitor, ended: () => boolean, { fate, hasLeft, saw, died, paused }: Watch): Worker {
   let dead = false;
-  /** It is to stand still before its next call. */
   let tired: Still | undefined;
 
   const stands = (): boolean => visitor.standing.length > 0;
 
-  /** Waits until the function stands at a call or is over. What answers in memory takes turns of the event loop, and no time. */
+  /** Spins the event loop until the function reaches a call or ends. */
   async function settled(): Promise<void> {
     for (let turns = 0; !stands() && !ended(); turns += 1) {
       if (turns > 20_000) throw new Error(`${what} waits for nothing`);
@@ -73,7 +69,7 @@ export function workerOf(what: string, visitor: Visitor, ended: () => boolean, {
       visitor.let(fault);
       if (fault === 'before' || fault === 'after') {
         dead = true;
-        // What it still does after its effect is refused before anybody looks.
+        // Let the crashed function's remaining calls fail before returning.
         await new Promise((resolve) => setImmediate(resolve));
         visitor.die();
         died();
@@ -90,7 +86,7 @@ export function workerOf(what: string, visitor: Visitor, ended: () => boolean, {
         const fault: Fault | undefined = tired ?? fate(call);
         if (fault !== 'paused' && fault !== 'overtaken') await worker.step(fault);
         else if (hasLeft(call)) {
-          // It has left: whoever stands still has sent it, and stands still at what comes next (design, section 4).
+          // The request is already in flight, so stall at the next call instead.
           tired = fault;
           await worker.step();
         } else {

@@ -1,11 +1,11 @@
-/** What every interleaving begins with: a repository with a dashboard, released once. It is built once, and brought back for each. */
+/** A repository with a dashboard and one release. Built once and restored for each interleaving. */
 
 import type { ProviderRequest } from '../../../shared/model/op/op.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench } from '../../support/ports/workbench.ts';
 
-/** `open`: whoever may push ticks. `protected`: approvers do. `two`: two of them have to. `both`: one row of each kind, a line in each. */
+/** Who may request a run. `open`: any writer. `protected`: an approver. `two`: two approvers. `both`: one open and one protected environment. */
 export type Kind = 'open' | 'protected' | 'two' | 'both';
 export const kinds: readonly Kind[] = ['open', 'protected', 'both', 'two'];
 
@@ -16,7 +16,7 @@ const environmentsOf: Readonly<Record<Kind, readonly string[]>> = {
   both: ['staging', 'production'],
 };
 
-/** Clocks that are off by as much as the template allows, and leases that are long enough for it. */
+/** Maximum clock skew, and a lease long enough for it. */
 const skewed = { leaseTtl: 300_000, skew: 30_000 } as const;
 
 /** A write that reached the provider. */
@@ -34,15 +34,15 @@ export interface House {
   readonly environments: readonly string[];
   readonly bench: Workbench;
   readonly sent: Sent[];
-  /** How many of these the house was built with. */
+  /** The number of writes made during setup. */
   sentBefore: number;
   /** The line job that is delivered now. */
   working: { readonly run: string; readonly line: string } | undefined;
   /** How far the clock of the next function is off, ms. */
   offBy: () => number;
-  /** Names at the provider that the plan has, with the values it has at the tip. */
+  /** Resource values in the current plan. */
   readonly wanted: Map<string, string>;
-  /** Brings everything back as it was when the house was built. */
+  /** Restores the state after setup. */
   back(): void;
 }
 
@@ -86,7 +86,7 @@ export async function buildHouse(kind: Kind, clocks: 'exact' | 'skewed'): Promis
   await bench.quiet();
   await approveWhatAsks(bench);
   const start = bench.provider.names().join();
-  if (start !== 'x=1,y=2') throw new Error(`the house is not as it should be: ${start}`);
+  if (start !== 'x=1,y=2') throw new Error(`unexpected resources after setup: ${start}`);
   const again = [bench.keep(), keepIssues(bench)];
   const [written, history] = [sent.length, bench.code.history.length];
   house.sentBefore = written;
@@ -104,7 +104,7 @@ export async function buildHouse(kind: Kind, clocks: 'exact' | 'skewed'): Promis
   return house;
 }
 
-/** The default branch has this commit, with the plan as it is wanted now, and nobody is told. */
+/** Commits the current plan to the default branch without sending a webhook. */
 export function commitAs({ bench, kind, environments, wanted }: House, commit: string): void {
   const sha = commitOf(commit);
   const [x, y] = [wanted.get('x'), wanted.get('y')];
@@ -137,7 +137,7 @@ export function policyOf(kind: Kind, environments: readonly string[]): string {
   });
 }
 
-/** Kim and lee approve, in comments, whatever asks. */
+/** Kim and lee approve every pending request. */
 export async function approveWhatAsks(bench: Workbench): Promise<void> {
   for (const run of runsOf(bench).filter(({ phase }) => phase === 'awaiting')) for (const name of ['kim', 'lee']) await approve(bench, run, name);
   await bench.quiet();

@@ -1,4 +1,4 @@
-/** Plays one interleaving, and judges it. */
+/** Runs and checks one interleaving. */
 import { told } from '../../../shared/reporting/dashboard/dashboard-bench.fixture.ts';
 import type { Queued } from '../../support/ports/memory-queues.ts';
 import type { Fate } from '../../support/ports/mortal.ts';
@@ -12,20 +12,19 @@ export interface Played {
   readonly seed: number;
   readonly broken: readonly string[];
   readonly trace: readonly string[];
-  /** How ticks ended, and what befell. */
+  /** Counts of request outcomes and faults. */
   readonly tally: Readonly<Record<string, number>>;
 }
 
 const houses = new Map<string, Promise<House>>();
 
-/** A house of each kind, and one of each whose functions have clocks that are off. */
+/** Caches one fixture per kind and clock mode. */
 const houseOf = (kind: Kind, clocks: 'exact' | 'skewed'): Promise<House> => {
   const built = houses.get(`${kind} ${clocks}`) ?? buildHouse(kind, clocks);
   houses.set(`${kind} ${clocks}`, built);
   return built;
 };
 
-/** As far as the template lets a clock be off, ms. */
 const mostOff = 30_000;
 
 const fateKinds: readonly Fate[] = ['before', 'after', 'lost', 'unsent'];
@@ -44,11 +43,11 @@ export async function play(seed: number): Promise<Played> {
     await interleave(stage);
     if (random.chance(0.7)) await thaw(stage);
     await rest(stage);
-    // Whoever stands still for longer than any function lives goes on all the same.
+    // A stalled function resumes even after its timeout.
     await thaw(stage);
     house.bench.memory.faults.clear();
     await rest(stage);
-    // No fault is left for whoever looks.
+    // Clear faults before checking.
     house.bench.fates.forget(house.bench.fates.calls.length);
     broken.push(...(await judge(stage, {}, stage.lost.length === 0)));
     for (const login of [...stage.lost.splice(0), 'mona']) await told(house.bench, login);
@@ -60,7 +59,7 @@ export async function play(seed: number): Promise<Played> {
   return { seed, broken: [...new Set(broken)], trace: stage.trace, tally };
 }
 
-/** Moves and deliveries in turns; in most interleavings one call of a port meets a fault, and people save while functions are at work. */
+/** Alternates actions and deliveries. Most seeds inject one fault and edit the issue while functions are running. */
 async function interleave(stage: Stage): Promise<void> {
   const { random, house } = stage;
   const { bench } = house;
@@ -91,20 +90,20 @@ async function interleave(stage: Stage): Promise<void> {
   }
   bench.code.issues.onCall = undefined;
   bench.code.onAsk = undefined;
-  // Where nobody has come to stand still, nobody does any more.
+  // Cancel a stall that has not triggered.
   if (stage.still) bench.fates.forget(bench.fates.calls.length);
   delete stage.still;
   const met = bench.fates.met();
   if (met !== undefined) note(stage, `fault: ${met.slice(0, 140)}`);
 }
 
-/** What somebody does while a function waits for an answer. */
+/** Performs a user action while a call is in flight. */
 function beside(stage: Stage, call: string, act: (stage: Stage) => void): void {
   note(stage, `while ${call} is asked:`);
   act(stage);
 }
 
-/** A second function takes a message that is ready, while the first one's call is on its way, and is done before that arrives. */
+/** Runs a second function to completion while the first one's call is in flight. */
 async function another(stage: Stage): Promise<void> {
   const { queues, clock } = stage.house.bench;
   const ready = queues.waiting().filter(({ at }) => at <= clock.now()).length;
@@ -131,23 +130,22 @@ async function deliver(stage: Stage, message: Queued): Promise<void> {
   const { house } = stage;
   const outer = house.working;
   house.working = message.queue === 'lines' ? message.message : undefined;
-  // Whoever stands still has not acknowledged its message: it comes to another function.
+  // A stalled function has not acknowledged its message, so it is redelivered.
   if ((await unlessStill(stage, house.bench.deliver(message))) === 'still') house.bench.queues.deliver(message, 12);
   house.working = outer;
 }
 
-/** Waits for what a function does; where it stands still, the others go on without it. */
 async function unlessStill(stage: Stage, work: Promise<unknown>): Promise<'done' | 'still'> {
   if (stage.still === undefined) return work.then(() => 'done');
   const first = await Promise.race([work.then(() => 'done' as const), stage.still]);
   if (first === 'done') return first;
   delete stage.still;
   stage.frozen = { done: work, working: stage.house.working };
-  note(stage, `a function stands still: ${stage.house.bench.fates.met()?.slice(0, 140)}`);
+  note(stage, `a function stalls: ${stage.house.bench.fates.met()?.slice(0, 140)}`);
   return first;
 }
 
-/** Whoever stood still goes on, as if no time had passed, and is done before anybody else does anything. */
+/** Runs the stalled function to completion before anything else. */
 async function thaw(stage: Stage): Promise<void> {
   const { frozen, house } = stage;
   if (!frozen) return;
@@ -160,13 +158,13 @@ async function thaw(stage: Stage): Promise<void> {
   house.working = outer;
 }
 
-/** Webhooks that are on their way arrive, messages are delivered, and the sweep looks until it finds nothing to do. */
+/** Delivers pending webhooks and messages, and sweeps until nothing is left. */
 async function rest(stage: Stage): Promise<void> {
   const { bench } = stage.house;
   for (const login of stage.webhooks.splice(0)) await told(bench, login);
   for (let times = 0; times < 8; times += 1) {
     for (let count = 0; bench.queues.nextAt() !== undefined; count += 1) {
-      if (count > 3_000) throw new Error(`still no quiet: ${JSON.stringify(bench.queues.waiting().slice(0, 3))}`);
+      if (count > 3_000) throw new Error(`the queues are not empty: ${JSON.stringify(bench.queues.waiting().slice(0, 3))}`);
       await deliverOne(stage);
     }
     if (times > 0 && isAtRest(stage)) return;
@@ -175,7 +173,7 @@ async function rest(stage: Stage): Promise<void> {
   }
 }
 
-/** Nothing that the sweep looks after is left, but runs that wait for people. */
+/** Whether only runs that wait for users remain. */
 function isAtRest({ house: { bench } }: Stage): boolean {
   const items = bench.memory.items();
   return (

@@ -1,4 +1,4 @@
-/** What happens beside people's saves: the world, the schedule, and the messages that are on their way. */
+/** Actions other than issue edits: provider changes, pushes, schedules and webhooks. */
 
 import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { policyFrom } from '../../../shared/policy/read.ts';
@@ -10,7 +10,7 @@ import { issueOf, note, type Stage, save } from './stage.ts';
 
 type Move = (stage: Stage) => Promise<void> | void;
 
-/** Somebody at the console gives a thing another value, gives it back, or takes it away. */
+/** Changes, reverts or deletes a resource by hand. */
 export function consoleEdit(stage: Stage): void {
   const { house, random } = stage;
   const name = random.one(['x', 'y']);
@@ -24,14 +24,14 @@ export function consoleEdit(stage: Stage): void {
   house.bench.provider.edit(name, value);
 }
 
-/** The default branch moves on, with another plan or the same one; now and then its webhook is lost. */
+/** Pushes a commit, sometimes losing its webhook. */
 async function push(stage: Stage): Promise<void> {
   const { house, random } = stage;
   const commit = `s${stage.seed}c${++stage.commits}`;
   if (random.chance(0.7)) house.wanted.set(random.one(['x', 'y']), `${10 + stage.commits}`);
   commitAs(house, commit);
   const heard = random.chance(0.6);
-  note(stage, `push ${commit}: ${[...house.wanted].join(' ')}${heard ? '' : ', of which nobody hears'}`);
+  note(stage, `push ${commit}: ${[...house.wanted].join(' ')}${heard ? '' : ' (webhook lost)'}`);
   if (heard) await house.bench.push(commit);
 }
 
@@ -50,7 +50,7 @@ async function command(stage: Stage): Promise<void> {
   await bench.command({ ...at, commit: tip(stage), triggeredBy: 'alex' }).catch((error: unknown) => note(stage, `the terminal: ${String(error)}`));
 }
 
-/** Names are hashed into commits: the tip's own name is what the bench asks for. */
+/** The tip's short name, which the harness hashes into a SHA. */
 const tip = ({ seed, commits }: Stage): string => (commits === 0 ? 'c0' : `s${seed}c${commits}`);
 
 async function decideSome(stage: Stage): Promise<void> {
@@ -59,7 +59,7 @@ async function decideSome(stage: Stage): Promise<void> {
   if (!asking) return;
   const name = stage.random.one(['kim', 'lee']);
   note(stage, `${name} approves run ${asking.id.slice(0, 8)} in a comment`);
-  // Of a question that two have to answer one may have been answered by this person.
+  // This user may already have approved a request that needs two approvals.
   await approve(bench, asking, name).catch((error: unknown) => note(stage, `the comment: ${String(error)}`));
 }
 
@@ -76,7 +76,7 @@ async function sweep(stage: Stage): Promise<void> {
   await stage.house.bench.sweepOnce();
 }
 
-/** Somebody freezes an environment for a while, or takes that back. */
+/** Freezes or unfreezes an environment. */
 async function freezeSome(stage: Stage): Promise<void> {
   const { random, house } = stage;
   const { bench, environments, kind } = house;
@@ -88,20 +88,20 @@ async function freezeSome(stage: Stage): Promise<void> {
   await setFreeze(bench.world(), place, said, word).catch((error: unknown) => note(stage, `the word: ${String(error)}`));
 }
 
-/** Somebody closes the issue, and now and then nobody hears. */
+/** Closes the issue, sometimes losing the webhook. */
 async function closeIssue(stage: Stage): Promise<void> {
   const { bench } = stage.house;
   const heard = stage.random.chance(0.6);
-  note(stage, `kim closes the issue${heard ? '' : ', of which nobody hears'}`);
+  note(stage, `kim closes the issue${heard ? '' : ' (webhook lost)'}`);
   bench.code.issues.close(issueOf(stage).number);
   if (heard) await told(bench, 'kim', 'closed');
 }
 
-/** By how often they come. */
+/** Repetition sets the weights. */
 const often: readonly Move[] = [save, save, save, save, webhook, webhook, webhook, consoleEdit, consoleEdit, push, schedule, command, decideSome, sweep];
 export const moves: readonly Move[] = [...often, ...often, decideSome, freezeSome, freezeSome, closeIssue];
 
-/** A tip's plan and the world, as they begin: something has drifted, or is pending, in most interleavings, and has been found. */
+/** Most seeds start with scanned drift or a pending change. */
 export async function begin(stage: Stage): Promise<void> {
   const { random, house } = stage;
   if (random.chance(0.8)) consoleEdit(stage);

@@ -1,4 +1,4 @@
-/** Each tick ends applied, refused with a message, taken back by a person, or still in the body. */
+/** Every dashboard request must end applied, refused with a message, withdrawn, or still selected. */
 
 import { formatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
 import { bodyNow, ticksNow } from '../../../shared/reporting/dashboard/dashboard-bench.fixture.ts';
@@ -6,7 +6,7 @@ import { type DashboardRequest, isActiveRequest } from '../../../shared/store/da
 import { runsOf } from './house.ts';
 import { issueOf, type MadeTick, type Stage } from './stage.ts';
 
-/** @param heard every webhook has been told at last. */
+/** @param heard all lost webhooks have been redelivered. */
 export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: boolean): string[] {
   const { bench } = stage.house;
   const known = ticksNow(bench);
@@ -32,7 +32,7 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
   function endOfItem(item: DashboardRequest): string | undefined {
     if (isActiveRequest(item)) return ticked.has(formatCheckboxMarker(item)) || deploying(item) ? 'in the body' : undefined;
     if (item.state === 'withdrawn') return undefined;
-    // A bot is told nothing.
+    // Bots get no reply.
     const { say } = item;
     const told = say !== undefined && (item.by?.type !== 'User' || said.some((body) => body.includes(`- @${item.by?.login}: `) && body.includes(say)));
     if (item.state !== 'done') return told ? 'refused' : undefined;
@@ -43,7 +43,7 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
     return told ? 'refused' : undefined;
   }
 
-  /** A row shows no box while its run rests. */
+  /** A row has no checkbox while its run is paused. */
   const deploying = ({ started }: DashboardRequest): boolean => runs.some(({ id, phase }) => id === started && (phase === 'awaiting' || phase === 'waiting'));
 
   const lost = stage.ticks.flatMap((tick) => {
@@ -58,7 +58,7 @@ export function ticksEnded(stage: Stage, tally: Record<string, number>, heard: b
   return [...lost, ...startedTwice(stage), ...nobodysTicks(stage, known), ...withoutASay(known), ...answeredBefore(stage, known)];
 }
 
-/** The boxes that we ever wrote, as the host has them: what somebody wrote themselves may come to nothing without a word. */
+/** The checkboxes that Lockkeeper wrote. Forged ones may be ignored silently. */
 const writtenByUs = (stage: Stage): ReadonlySet<string> =>
   new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckboxMarker(marker)) : [])));
 
@@ -70,7 +70,7 @@ function startedTwice({ house: { bench } }: Stage): string[] {
   return [...by].flatMap(([tick, runs]) => (runs.length > 1 ? [`[duplicate-run] started twice: ${tick} has ${runs.length} runs`] : []));
 }
 
-/** Every tick that the table knows, with a name, is one that this person's save made. */
+/** Every stored request must come from an edit by the user it names. */
 function nobodysTicks({ ticks }: Stage, known: readonly DashboardRequest[]): string[] {
   return known
     .filter(({ by }) => by !== undefined)
@@ -78,13 +78,13 @@ function nobodysTicks({ ticks }: Stage, known: readonly DashboardRequest[]): str
     .map((one) => `[phantom-request] nobody's tick: ${one.by?.login} never ticked ${formatCheckboxMarker(one)} (${one.state})`);
 }
 
-/** Whoever may not push, or is no person, has started nothing and decided nothing. */
+/** Bots and users without write access must not start or approve anything. */
 const withoutASay = (known: readonly DashboardRequest[]): string[] =>
   known
     .filter(({ by, started }) => started !== undefined && (by?.login === 'sam' || by?.type === 'Bot'))
     .map((one) => `[unauthorized] ${one.by?.login} had no say: ${formatCheckboxMarker(one)}`);
 
-/** A box that had been answered when a page with it was saved is none that the row shows. */
+/** Saving an outdated page must not repeat a finished request. */
 const answeredBefore = ({ ticks }: Stage, known: readonly DashboardRequest[]): string[] =>
   ticks
     .filter(({ before }) => before.is === 'answered')

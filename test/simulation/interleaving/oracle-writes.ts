@@ -1,4 +1,4 @@
-/** Provider writes are what somebody ticked, decided or pushed; rows never go back to an older fact. */
+/** Every provider write must have been requested, approved or pushed. */
 import { createHash } from 'node:crypto';
 import type { Effect } from '../../../shared/model/approval/effect.ts';
 import { findEffects } from '../../../shared/model/approval/effects-document.ts';
@@ -40,7 +40,7 @@ async function whyWrong(bench: Bench, run: Run | undefined, one: Sent): Promise<
 const effectsOf = async (bench: Bench, digest: string, line: string): Promise<readonly Effect[]> =>
   (await findEffects(bench.bucket.objects, digest)).find(({ id }) => id === line)?.effects ?? [];
 
-/** The same thing, found as it was shown, and written as it was shown. */
+/** Whether the write matches an effect in resource, old value and new value. */
 function isAmong({ method, name, from, value }: Sent, effects: readonly Effect[]): boolean {
   const action = method === 'POST' ? 'create' : method === 'PATCH' ? 'update' : 'delete';
   return effects.some(
@@ -56,7 +56,7 @@ const same = (shown: Effect['before'], text: string | undefined): boolean =>
   JSON.stringify(shown) === JSON.stringify(text === undefined ? undefined : of(text));
 const of = (text: string) => fingerprint(stackKeys.fingerprint, createHash('sha256').update(text).digest('hex'));
 
-/** Of two looks at a row the older one never takes the newer one's place. */
+/** An older observation must never replace a newer one in a row. */
 export function olderFacts({ house: { bench } }: Stage): string[] {
   const seen = new Map<string, Row['seen']>();
   return bench.memory.writes.flatMap(({ key, change, applied }) => {

@@ -1,4 +1,4 @@
-/** What must hold at the end of every interleaving, whatever befell. */
+/** The invariants checked after every interleaving. */
 
 import { renderDashboard } from '../../../shared/render/dashboard/dashboard.ts';
 import { bodyNow, issueNow } from '../../../shared/reporting/dashboard/dashboard-bench.fixture.ts';
@@ -10,10 +10,7 @@ import { ticksEnded } from './oracle-ticks.ts';
 import { olderFacts, wrongWrites } from './oracle-writes.ts';
 import { isOurs, type Stage } from './stage.ts';
 
-/**
- * @param heard every webhook has been told at last: then the body says what the table says, whatever was lost on the way.
- * @returns what is broken, a line each.
- */
+/** Returns the violations. @param heard all lost webhooks have been redelivered, so the issue must match the table. */
 export async function judge(stage: Stage, tally: Record<string, number>, heard: boolean): Promise<string[]> {
   return [
     ...ticksEnded(stage, tally, heard),
@@ -26,14 +23,14 @@ export async function judge(stage: Stage, tally: Record<string, number>, heard: 
 
 const isOpen = ({ house: { bench } }: Stage): boolean => bench.code.issues.kept.some(({ open, ours, gone }) => open && ours && !gone);
 
-/** A freeze says until when it holds; nobody writes the page anew at that moment. */
+/** The dashboard is not rewritten when a freeze expires. */
 const withoutFreezes = (body: string): string => body.replace(/^🧊 .*\n\n/gm, '');
 
 async function bodyIsProjection({ house: { bench } }: Stage): Promise<string[]> {
   const world = bench.world();
   const policy = await loadPolicy(world, repository);
   const wanted = renderDashboard(await loadDashboard(world, repository, policy, await readDashboardRequests(world.table, repository.id)));
-  const unshown = issueNow(bench).dirty === undefined ? [] : ['the mark: it still says that the dashboard shows too little'];
+  const unshown = issueNow(bench).dirty === undefined ? [] : ['the dashboard is still marked as dirty'];
   return [
     ...unshown,
     ...(withoutFreezes(bodyNow(bench)) === withoutFreezes(wanted)

@@ -1,13 +1,13 @@
-/** Numbers in an order that a seed fixes: the same seed, the same interleaving. */
+/** A seeded random number generator. */
 export interface Random {
-  /** From 0 up to, and without, `end`. */
+  /** An integer in [0, end). */
   below(end: number): number;
   chance(share: number): boolean;
-  /** @throws Error of an empty list. */
+  /** @throws Error if the list is empty. */
   one<T>(all: readonly T[]): T;
 }
 
-/** mulberry32: small, fast, and good enough to choose by. */
+/** The mulberry32 generator. */
 export function randomOf(seed: number): Random {
   let state = (Math.imul(seed + 1, 0x9e3779b1) ^ 0x5bd1e995) >>> 0;
   const next = (): number => {

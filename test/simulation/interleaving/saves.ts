@@ -1,17 +1,17 @@
-/** What people do to the body, as it stands before them: each gives the text that they save. */
+/** Edits that users make to the issue body. */
 import { formatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
 import type { Random } from './random.ts';
 
 export interface Save {
   readonly name: string;
-  /** @param opened the body as it was when its page was opened: the host writes the whole of what is saved over what stands there by then. */
+  /** @param opened the body when the page was loaded. Saving overwrites any later changes. */
   readonly change: (opened: string, random: Random) => string;
 }
 
 const lineEnd = '\r\n';
 const linesOf = (body: string): string[] => body.split(/\r?\n/);
 
-/** The body with one box changed; as it is where there is no such box. */
+/** Toggles one checkbox, if there is one. */
 function withBox(body: string, random: Random, ticked: boolean): string {
   const boxes = parseCheckboxes(body).filter((one) => one.ticked === ticked);
   if (boxes.length === 0) return body;
@@ -24,7 +24,7 @@ function withBox(body: string, random: Random, ticked: boolean): string {
 const tick = (body: string, random: Random): string => withBox(body, random, false);
 const untick = (body: string, random: Random): string => withBox(body, random, true);
 
-/** Every save, the frequent ones more than once. */
+/** Repetition sets the weights. */
 export const saves: readonly Save[] = [
   ...Array.from({ length: 7 }, () => ({ name: 'ticks', change: tick })),
   { name: 'ticks two', change: (body, random) => tick(tick(body, random), random) },

@@ -1,4 +1,4 @@
-/** One interleaving while it is played: what people did, as the host has it, and what was told to whom. */
+/** The user actions and pending webhooks of one interleaving. */
 import type { CheckboxMarker } from '../../../shared/model/dashboard/checkbox.ts';
 import { checkboxId } from '../../../shared/model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../../shared/model/dashboard/marker.ts';
@@ -12,22 +12,20 @@ import { people } from './house.ts';
 import type { Random } from './random.ts';
 import { saves } from './saves.ts';
 
-/** A box that a save of somebody's ticked: it was not ticked in the state that the save replaced. */
 export interface MadeTick {
   readonly login: string;
   readonly marker: CheckboxMarker;
   readonly text: string;
   /** By the host's clock. */
   readonly at: string;
-  /** Which save it was, counted. */
+  /** The edit's sequence number. */
   readonly save: number;
-  /** The webhook that tells of it has not been lost. */
+  /** The edit's webhook was not lost. */
   readonly heard: boolean;
-  /** What the table knew of that box at that moment: nothing, a tick that stands, and whose, or one that was answered. */
+  /** The stored request for this checkbox at that time: none, active or finished. */
   readonly before: { readonly is: 'nothing' | 'standing' | 'answered'; readonly by?: string };
 }
 
-/** A box that a save of somebody's cleared, which was ticked in the state that it replaced. */
 export interface Untick {
   readonly text: string;
   readonly save: number;
@@ -37,18 +35,17 @@ export interface Stage {
   readonly seed: number;
   readonly house: House;
   readonly random: Random;
-  /** What happened, a line each. */
   readonly trace: string[];
   readonly ticks: MadeTick[];
   readonly unticks: Untick[];
-  /** Webhooks that are on their way, by whose save they tell of; and those that were lost, until the host is asked to tell them again. */
+  /** Pending and lost webhooks, by the editor's login. */
   readonly webhooks: string[];
   readonly lost: string[];
-  /** A function is at work while another one's call is on its way. */
+  /** A function is running inside another function's call. */
   nested: boolean;
-  /** The next function that stands still; absent where none is going to. */
+  /** Resolves when a function stalls. Absent if no stall is planned. */
   still?: Promise<'still'>;
-  /** One that does, and what it is at work on. */
+  /** The stalled function and its job. */
   frozen?: { readonly done: Promise<unknown>; readonly working: House['working'] };
   saves: number;
   commits: number;
@@ -72,7 +69,7 @@ export const openStage = (seed: number, house: House, random: Random): Stage => 
   slots: 0,
 });
 
-/** Somebody saves the body, made of what stands there, or of what stood there when they opened the page. */
+/** Saves an edit of the current body or an outdated one. */
 export function save(stage: Stage): void {
   const { house, random } = stage;
   const { number, edits } = issueOf(stage);
@@ -93,17 +90,14 @@ export function save(stage: Stage): void {
     if (!ticked) stage.unticks.push({ text, save: stage.saves });
     else stage.ticks.push({ login, marker, text, at: saved?.at ?? '', save: stage.saves, heard, before: knownOf(stage, marker) });
   }
-  note(
-    stage,
-    `${login} ${one.name}${earlier > 0 ? ` in a page ${earlier} states old` : ''}: ${made.join(' ') || 'no box'}${heard ? '' : ', of which nobody hears'}`,
-  );
+  note(stage, `${login} ${one.name}${earlier > 0 ? ` in a page ${earlier} states old` : ''}: ${made.join(' ') || 'no box'}${heard ? '' : ' (webhook lost)'}`);
   (heard ? stage.webhooks : stage.lost).push(login);
   if (random.chance(0.1)) stage.webhooks.push(login);
 }
 
 export const issueOf = ({ house: { bench } }: Stage) => theIssue(bench) as (typeof bench.code.issues.kept)[number];
 
-/** What the table has of a box, of exactly this marker. */
+/** The stored request for this exact marker. */
 export function itemOf({ house: { bench } }: Stage, marker: CheckboxMarker): DashboardRequest | undefined {
   const { pk, sk } = dashboardRequestKey(repository.id, checkboxId(marker));
   return bench.memory.peek(pk, sk) as unknown as DashboardRequest | undefined;
@@ -119,5 +113,5 @@ export function note(stage: Stage, what: string): void {
   stage.trace.push(`${new Date(stage.house.bench.clock.now()).toISOString().slice(11, 23)} ${what}`);
 }
 
-/** Whether nobody has saved since we wrote. */
+/** Whether Lockkeeper made the latest edit. */
 export const isOurs = (stage: Stage): boolean => issueOf(stage).edits[0]?.by?.login === ourLogin;

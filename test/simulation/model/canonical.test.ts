@@ -11,7 +11,7 @@ async function asked(): Promise<Stage> {
   return stage;
 }
 
-test('the same world by two ways has one name, whatever its ids are called', async () => {
+test('equal states have the same hash regardless of ids', async () => {
   const one = await asked();
   const other = openStage(settingOf('a test', nothing), judgeWrite);
   for (let count = 0; count < 7; count += 1) other.bench.world().ids.fresh();
@@ -20,7 +20,7 @@ test('the same world by two ways has one name, whatever its ids are called', asy
   expect(canonical(other.bench)).toBe(canonical(one.bench));
 });
 
-test('brought back to where it was, it has the name it had', async () => {
+test('restoring a snapshot restores its hash', async () => {
   const { bench } = await asked();
   const name = canonical(bench);
   const back = bench.keep();
@@ -40,14 +40,14 @@ test.each<[string, (stage: Stage) => unknown]>([
   ['a commit', ({ bench }) => bench.code.tips.set('main', 'another')],
   ['a token that is gone', ({ bench }) => bench.states.forget()],
   ['time that passes', ({ bench }) => bench.clock.advance(5_000)],
-])('%s makes another state of it', async (_what, change) => {
+])('%s changes the state hash', async (_what, change) => {
   const stage = await asked();
   const name = canonical(stage.bench);
   await change(stage);
   expect(canonical(stage.bench)).not.toBe(name);
 });
 
-test('two messages that differ in what they say, or when they come, are two', async () => {
+test('messages with different content or timing hash differently', async () => {
   const names = await Promise.all(
     [
       ['x', 0],

@@ -1,33 +1,29 @@
 /**
- * One name for each state of the world, whatever way led there. Ids, tokens, digests of plans and the provider's ids are called by the order in
- * which they come up; times by how far they lie ahead, and those that are over as recent or old. What nothing decides by is left out: the
- * run's log, reports, when something was said.
- *
- * Tens of thousands of states share nearly all of their items, so each is read once: into a hash of what stays the same of it, and the
- * marks in it, which are named anew in every state.
+ * Hashes a state independently of the path that led to it. Ids, tokens and digests are numbered by first appearance, and times are made
+ * relative. Logs and reports are omitted.
+ * States share most items, so each item is parsed once into a fixed hash and a list of variable marks.
  */
 import { hash } from 'node:crypto';
 import type { Workbench } from '../../support/ports/workbench.ts';
 
-/** Shown to people, or kept to name a write: no condition and no branch of the flow looks at them. */
+/** Attributes that never affect control flow. */
 const untold: ReadonlySet<string> = new Set([
   ...['askedAt', 'createdAt', 'finishedAt', 'grantedAt', 'receivedAt', 'startedAt', 'recordedAt', 'updatedAt'],
   ...['ttl', 'writeId', 'report', 'received', 'sealed', 'ciphertext', 'nonce', 'tag'],
 ]);
-/** The same, where they are texts: when something was said, and in which words. A queue's messages and their times go by these names, too. */
+/** Ignored only as strings, because queue entries use the same keys. */
 const untoldTexts: ReadonlySet<string> = new Set(['at', 'message']);
 
 const firstTime = 1_000_000_000_000;
 const isoTime = /^\d{4}-\d\d-\d\dT[\d:.]+Z/;
 
-/** A part of the state: what of it is the same in every state, and its marks in their order. */
 interface Part {
   readonly fixed: string;
   readonly marks: readonly Mark[];
 }
 type Mark = { readonly time: number } | { readonly entry: number } | { readonly name: string };
 
-/** What has a name of its own in every way; a token or the entering of a state, which have an order. */
+/** Values that differ between paths. Tokens and state entry counters also have an order. */
 const marks = /token-(\d+)|#(\d{6})|[0-9a-f]{64}|(?<![0-9a-f])[0-9a-f]{32}(?![0-9a-f])|\d{26}|id-\d+/g;
 
 export const hashOf = (text: string): string => hash('sha1', text, 'base64');
@@ -43,7 +39,6 @@ function partOfText(text: string): Part {
   return { fixed: JSON.stringify(time === undefined ? fixed : `·${fixed}`), marks: found };
 }
 
-/** Few texts are new in a state: each is searched for its marks once. */
 const ofTexts = new Map<string, Part>();
 
 function knownText(text: string): Part {
@@ -52,7 +47,7 @@ function knownText(text: string): Part {
   return known;
 }
 
-/** Says what stays the same of a value, and adds its marks to those of the whole. */
+/** Returns a value's fixed text and appends its marks to `found`. */
 function fixedOf(value: unknown, found: Mark[]): string {
   if (typeof value === 'string') {
     const part = knownText(value);
@@ -97,7 +92,7 @@ function partOfBody(key: string, body: string): Part {
 
 const isUntold = (sk: string): boolean => sk.startsWith('LOG#') || sk === 'SEALED' || sk === 'SURFACE' || sk === 'REPOSITORY';
 
-/** Bodies that are read to decide by: plans, and what a ledger held when a plan was made. Of a receipt, that it is there, and how often. */
+/** Plans and ledger snapshots count by content; receipts only by their number. */
 function objectsOf({ bucket }: Workbench): Part[] {
   return bucket.keys().flatMap((key) => {
     if (key.startsWith('plans/') || key.includes('/state-')) return [partOfBody(key, bucket.bodies(key).at(-1) ?? '')];
@@ -105,7 +100,6 @@ function objectsOf({ bucket }: Workbench): Part[] {
   });
 }
 
-/** The name of the present state. */
 export function canonical(bench: Workbench): string {
   const parts: Part[] = [];
   for (const item of bench.memory.each()) if (!isUntold(item.sk)) parts.push(partOfObject(item));
@@ -113,7 +107,7 @@ export function canonical(bench: Workbench): string {
   for (const waiting of bench.states.waiting()) parts.push(partOf(waiting));
   for (const one of bench.provider.things()) parts.push(partOf(one));
   parts.push(...objectsOf(bench));
-  // By what stays the same of them: their names depend on the way here.
+  // Sort by fixed content, since ids depend on the path.
   parts.sort((a, b) => (a.fixed < b.fixed ? -1 : a.fixed > b.fixed ? 1 : 0));
   const world = [...bench.code.tips.values(), ...bench.states.started.toSorted()];
   return hashOf(`${named(parts, bench.clock.now())}${world.join()}`);
@@ -144,5 +138,5 @@ function entriesOf(parts: readonly Part[]): number[] {
   return [...entries].sort((a, b) => a - b);
 }
 
-/** A minute is what the sweep lets things rest; before that, nothing asks how long something has been over. */
+/** For past times, only the sweep's one-minute threshold matters. */
 const farness = (ms: number): string => (ms > 500 ? `+${Math.round(ms / 1000)}` : ms < -59_000 ? 'O' : 'P');

@@ -1,7 +1,6 @@
 /**
- * Goes every way from one beginning, breadth first, over the real code: from each state every move, from each delivery every death and every
- * stand-still that the setting allows. A state is what the stores hold, as `canonical.ts` names it, with what people have said so far; two ways
- * that lead to the same state are one from there on.
+ * Breadth-first search over the real code, trying every move, crash and stall that the setting allows. States with the same canonical hash and
+ * decisions are merged.
  */
 import { canonical, hashOf } from './canonical.ts';
 import { type Move, movesFrom } from './moves.ts';
@@ -11,15 +10,15 @@ import { type Budget, nothing, type Setting } from './settings.ts';
 import { dueNow, nothingYet, openStage, type Past, push, quiet, type Stage, until } from './stage.ts';
 
 export interface Bounds {
-  /** How many states are gone on from. */
+  /** Maximum number of states to expand. */
   readonly states: number;
-  /** Ends at the first thing that is found broken. */
+  /** Stop at the first violation. */
   readonly first?: boolean;
-  /** Where states are counted, over several settings. */
+  /** Collects distinct states across settings. */
   readonly worlds?: Set<string>;
 }
 
-/** Something that is broken, and the shortest way to it. */
+/** A violation and its shortest trace. */
 export interface Found {
   readonly breaks: string;
   readonly story: readonly string[];
@@ -27,14 +26,14 @@ export interface Found {
 
 export interface Explored {
   readonly setting: string;
-  /** States of the world that this setting has added: different ones, whatever may still happen in them. */
+  /** New distinct states, ignoring the remaining budget. */
   readonly added: number;
-  /** States, told apart by what may still happen, too. */
+  /** Distinct pairs of state and remaining budget. */
   readonly states: number;
   readonly moves: number;
-  /** Every way of so many moves has been gone. */
+  /** All paths of this length were explored. */
   readonly depth: number;
-  /** Whether there is no longer way. */
+  /** Whether the search was exhaustive. */
   readonly whole: boolean;
   /** States in which nothing was left to be delivered. */
   readonly rests: number;
@@ -47,20 +46,20 @@ interface Node {
   readonly says: string;
   readonly left: Budget;
   readonly past: Past;
-  /** Let go once all its moves are made: there are very many. */
+  /** Freed after expansion to save memory. */
   kept?: { readonly back: () => void; readonly seen: Seen };
 }
 
 interface Search {
   readonly stage: Stage;
-  /** By world, what might still happen in it whenever it was gone on from. */
+  /** The budgets with which each state has been expanded. */
   readonly known: Map<string, Budget[]>;
   states: number;
   readonly worlds: Set<string>;
   readonly rested: Set<string>;
   readonly actors: Set<string>;
   readonly found: Found[];
-  /** Where the next layer begins. */
+  /** The next frontier. */
   next: Node[];
   moves: number;
 }
@@ -90,7 +89,7 @@ export async function explore(setting: Setting, bounds: Bounds): Promise<Explore
     added: worlds.size - before,
     states: search.states,
     moves: search.moves,
-    // The last layer may have been broken off.
+    // The last layer may be incomplete.
     depth: whole ? depth : depth - 1,
     whole,
     rests: search.rested.size,
@@ -99,7 +98,7 @@ export async function explore(setting: Setting, bounds: Bounds): Promise<Explore
   };
 }
 
-/** One move more from everywhere. */
+/** Expands the frontier by one move. */
 async function goOn(search: Search, enough: () => boolean): Promise<void> {
   const layer = search.next;
   search.next = [];
@@ -111,14 +110,14 @@ async function goOn(search: Search, enough: () => boolean): Promise<void> {
   }
 }
 
-/** Nothing else happens; or the function dies after one of its changes; or it stands still before one. */
+/** Tries a move normally, with a crash after each write, and with a stall before each. */
 async function make(search: Search, node: Node, move: Move): Promise<void> {
   const { stage } = search;
   restore(stage, node);
   const { calls } = stage.bench.fates;
   const before = calls.length;
   await move.make(stage);
-  // Of this move alone: a place after its last change would be the whole move once more, with nothing befalling it.
+  // Count only this move's writes. A later fault position would just repeat the move.
   const changes = calls.slice(before).filter(({ name }) => isChange(name)).length;
   const left = pay(node.left, move.costs);
   search.actors.add(move.actor);
@@ -139,11 +138,11 @@ async function die(search: Search, node: Node, move: Move, at: number): Promise<
   await arrive(search, node, `${move.actor} ${move.says}, which dies ${metIn(stage)}`, pay(node.left, 'deaths'));
 }
 
-/** Something else happens from beginning to end while the function stands still. */
+/** Runs another move to completion during the stall. */
 async function standStill(search: Search, node: Node, move: Move, at: number): Promise<void> {
   const { stage } = search;
   const left = pay(node.left, 'stills');
-  // What moves at the provider between a line's check and its write is not caught, and cannot be (design, section 4).
+  // A provider change between a line's check and its write cannot be detected, so exclude it.
   const allowed = { ...left, twice: 0, ...(move.delivers?.queue === 'lines' ? { edits: 0 } : {}) };
   const first = await stopAt(stage, node, move, at);
   if (!first) return;
@@ -154,13 +153,13 @@ async function standStill(search: Search, node: Node, move: Move, at: number): P
     await other.make(stage);
     await still?.goOn();
     search.actors.add(other.actor);
-    const says = `${move.actor} ${move.says}, which stands still ${metIn(stage)}; ${other.actor} ${other.says}`;
+    const says = `${move.actor} ${move.says}, which stalls ${metIn(stage)}; ${other.actor} ${other.says}`;
     await arrive(search, node, says, pay(left, other.costs));
     if (other.costs === 'answers' && left.minutes > 0) await outlast(search, node, move, at, other);
   }
 }
 
-/** It stands still for longer than its claim: an answer is given, and whoever hears it comes to an end, before it goes on. */
+/** Stalls past the claim's expiry while a decision is made and processed. */
 async function outlast(search: Search, node: Node, move: Move, at: number, answer: Move): Promise<void> {
   const { stage } = search;
   const still = await stopAt(stage, node, move, at);
@@ -168,7 +167,7 @@ async function outlast(search: Search, node: Node, move: Move, at: number, answe
   await answer.make(stage);
   await dueNow(stage);
   await still?.goOn();
-  const says = `${move.actor} ${move.says}, which stands still ${metIn(stage)} for a minute; ${answer.actor} ${answer.says}, and is heard`;
+  const says = `${move.actor} ${move.says}, which stalls ${metIn(stage)} for a minute; ${answer.actor} ${answer.says}, and is heard`;
   await arrive(search, node, says, pay(pay(pay(node.left, 'stills'), 'minutes'), 'answers'));
 }
 
@@ -186,7 +185,7 @@ async function stopAt(stage: Stage, node: Node, move: Move, at: number): Promise
   };
 }
 
-/** Takes in where a move has led, and judges it. The search goes on from what is new and whole. */
+/** Checks the resulting state, and queues it if it is new and valid. */
 async function arrive(search: Search, from: Node | undefined, says: string, left: Budget): Promise<void> {
   const { stage, known, worlds, rested, found } = search;
   search.moves += 1;
@@ -217,16 +216,16 @@ function restore(stage: Stage, node: Node): void {
   stage.broken = [];
 }
 
-/** What can be cut off: nothing is different after a death between two reads. */
+/** Only writes matter, since a crash between reads changes nothing. */
 const isChange = (name: string): boolean => /write|put|control|lines|send|start|succeed/.test(name);
 const metIn = ({ bench }: Stage): string => bench.fates.met()?.slice(0, 160) ?? 'nowhere';
 const pay = (left: Budget, costs: keyof Budget | undefined): Budget => (costs === undefined ? left : { ...left, [costs]: left[costs] - 1 });
 
-/** Whether whatever may happen with the second may happen with the first: nothing new lies that way. */
+/** Whether the first budget covers the second. */
 const allows = (first: Budget, second: Budget): boolean => budgets.every((name) => first[name] >= second[name]);
 const budgets = Object.keys(nothing) as (keyof Budget)[];
 
-/** What of a setting is no part of the stores, and tells worlds apart all the same. */
+/** Settings that distinguish states but are not in the stores. */
 const settingText = ({ stack, people, required, recheck, commits }: Setting): string => JSON.stringify([stack, people, required, recheck ?? null, commits]);
 
 const pastText = ({ said, made, moved, refusing, deployed, over, frozen }: Past): string =>
@@ -234,7 +233,7 @@ const pastText = ({ said, made, moved, refusing, deployed, over, frozen }: Past)
 
 const storyOf = (node: Node): string[] => [...(node.from ? storyOf(node.from) : []), node.says];
 
-/** What the first commit made is there, where the setting has one, and the next one is asked about; or what followed from there. */
+/** Advances to the setting's initial state. */
 async function begin(stage: Stage): Promise<void> {
   if (stage.setting.commits['zero']) await applyZero(stage);
   const id = await push(stage, 'one');

@@ -11,22 +11,19 @@ const slowest = 600_000;
 let seen: { readonly worlds: number; readonly seconds: number; readonly explored: readonly Explored[] };
 
 beforeAll(async () => {
-  // Most of what a move leaves behind is dropped at once: a larger nursery lets it.
+  // A larger young generation suits the many short-lived objects.
   const given = ['--max-semi-space-size=64', 'test/simulation/model/run-settings.ts'];
   const { stdout } = await promisify(execFile)(process.execPath, given, { cwd: root, maxBuffer: 64 * 1024 * 1024 });
   seen = JSON.parse(stdout) as typeof seen;
 }, slowest);
 
-test.each(settings.map(({ name }) => name))(
-  'whatever happens while %s, nothing is written that was not approved, and no decision is lost (I7, I9, I11, I12, P2, P7, R4.1)',
-  (name) => {
-    const explored = seen.explored.find(({ setting }) => setting === name);
-    expect(explored?.states).toBeGreaterThan(0);
-    expect(explored?.found.map(storyText)).toEqual([]);
-  },
-);
+test.each(settings.map(({ name }) => name))('%s: no unapproved writes and no lost decisions (I7, I9, I11, I12, P2, P7, R4.1)', (name) => {
+  const explored = seen.explored.find(({ setting }) => setting === name);
+  expect(explored?.states).toBeGreaterThan(0);
+  expect(explored?.found.map(storyText)).toEqual([]);
+});
 
-test('that is fifty thousand states and more, ten moves deep, of many actors', () => {
+test('covers at least 50,000 states, ten moves deep, with many actors', () => {
   const { worlds, explored, seconds } = seen;
   console.log(
     explored

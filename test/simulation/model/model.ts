@@ -1,7 +1,6 @@
 /**
- * Explores every beginning, or those that are named, five times as far as the tests or as often as is said, and prints what was seen: `npm run model`, `npm run model -- 10 'time passes'`;
- * `npm run model -- tool-jobs` the model of work that outlives a function. Exits
- * with 1 where anything is broken, and tells the shortest way there.
+ * `npm run model -- [factor] [setting...]` explores more states than the tests do (five times as many by default). `npm run model --
+ * tool-jobs` checks the tool job model. Exits with 1 and prints the shortest trace on a violation.
  */
 import { type Explored, explore } from './explore.ts';
 import { settings } from './settings.ts';
@@ -18,7 +17,7 @@ for (const setting of settings) {
   const explored = await explore(setting, { states: setting.states * Number(times), worlds });
   all.push(explored);
   const { added, moves, depth, whole, rests, found } = explored;
-  const ways = whole ? `every way to its end (${depth} moves)` : `every way of ${depth} moves`;
+  const ways = whole ? `all paths (up to ${depth} moves)` : `all paths of ${depth} moves`;
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   console.log(`${setting.name}: ${added} new states, ${moves} moves, ${ways}, ${rests} states at rest, ${found.length} broken, ${seconds} s`);
   for (const one of found.slice(0, 3)) console.log(storyText(one));

@@ -1,4 +1,4 @@
-/** What can happen next: one thing, by one of those who act. */
+/** The actions available to each actor. */
 
 import { submitDecision } from '../../../shared/approvals/submit-decision.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
@@ -19,10 +19,10 @@ import { deliver, push, runOfCommit, type Said, type Stage, scope } from './stag
 
 export interface Move {
   readonly actor: string;
-  /** What happens, for people. */
+  /** Description for traces. */
   readonly says: string;
   readonly costs?: keyof Budget;
-  /** The message it delivers: what may die on the way. */
+  /** Set for deliveries, which can crash or stall. */
   readonly delivers?: Queued;
   make(stage: Stage): Promise<void>;
 }
@@ -32,7 +32,7 @@ const runsIn = (stage: Stage): Run[] => itemsOf(stage).flatMap((item) => (item['
 const questionsIn = (stage: Stage): (ApprovalRequest & { pk: string })[] =>
   itemsOf(stage).flatMap((item) => (item.sk.startsWith('QUESTION#') ? [item as unknown as ApprovalRequest & { pk: string }] : []));
 
-/** Every move that the present state allows, but deaths and stand-stills, which befall deliveries. */
+/** The moves available in this state. The explorer adds crashes and stalls. */
 export function movesFrom(stage: Stage, left: Budget): Move[] {
   const all = [
     ...deliveries(stage),
@@ -48,7 +48,7 @@ export function movesFrom(stage: Stage, left: Budget): Move[] {
   return all.filter(({ costs }) => costs === undefined || left[costs] > 0);
 }
 
-/** A message that is due, of those that are alike the first; and one that the queue delivers although it keeps it. */
+/** One normal and one duplicate delivery for each distinct due message. */
 function deliveries({ bench }: Stage): Move[] {
   const now = bench.clock.now() + 500;
   const seen = new Set<string>();
@@ -78,7 +78,7 @@ function sayMessage({ queue, message }: Queued): string {
   return queue === 'lines' ? `line ${named.line} of ${run}, ${named.phase} ${named.round}` : `${named.step ?? 'a step'} of ${run}`;
 }
 
-/** People answer the open question that they see; whoever saw one that is closed by now may still answer it. */
+/** Decisions on open requests, and late decisions on closed ones. */
 function answers(stage: Stage): Move[] {
   const runs = new Map(runsIn(stage).map((run) => [run.id, run]));
   return questionsIn(stage).flatMap((question) => {
@@ -95,7 +95,7 @@ function answer(stage: Stage, run: Run, question: ApprovalRequest, person: strin
   if (before.some((one) => one.verdict === 'reject' || one.verdict === verdict)) return [];
   const which = `question ${q} of ${run.id === runOfCommit('two') ? 'two' : 'one'}${question.state === 'open' ? '' : ', which is closed'}`;
   const by = throughAws(person);
-  /** What the guard has not let go on by then it has to hear; an answer that does not stand has never been given. */
+  /** Tracks an accepted decision, and whether it came before the approval check. */
   const say = async (where: Stage, answering: () => Promise<Decision>): Promise<void> => {
     const now = where.bench.memory.peek(`RUN#${run.id}`, 'META') as unknown as Run;
     const inTime = now.honoured?.q !== q && now.phase !== 'done';
@@ -132,7 +132,7 @@ function answer(stage: Stage, run: Run, question: ApprovalRequest, person: strin
   return before.length > 0 && verdict === 'reject' ? [whole, back, ...more] : [whole, ...more];
 }
 
-/** A person stops a run that is not over. */
+/** Cancels an unfinished run. */
 const cancels = (stage: Stage): Move[] =>
   runsIn(stage)
     .filter(({ phase, stopping }) => phase !== 'done' && stopping === undefined)
@@ -143,7 +143,6 @@ const cancels = (stage: Stage): Move[] =>
       make: (where) => cancelRun(where.bench.world(), run, { name: 'olga' }).then(() => undefined, refused),
     }));
 
-/** Its lines have what was approved, in this round or an earlier one under the same decision. */
 const isLetGo = ({ phase, honoured }: Run): boolean => honoured?.begun === true || !['guarding', 'preparing', 'planning'].includes(phase);
 
 const freezes = ({ past }: Stage): Move[] =>
@@ -163,7 +162,7 @@ const freezes = ({ past }: Stage): Move[] =>
         },
       ];
 
-/** It was over meanwhile, or on its way there. */
+/** Ignores refusals because the run has ended or is ending. */
 function refused(error: unknown): void {
   if (!(error instanceof LockkeeperError)) throw error;
 }
@@ -201,7 +200,7 @@ function edits({ bench }: Stage): Move[] {
   ];
 }
 
-/** Another run of the scope, unknown to this world, writes something down: under a lease of its own, which it cannot have while ours is live. */
+/** A ledger write by another run. Possible only while the lease is free. */
 function records({ bench }: Stage): Move[] {
   const lease = bench.memory.peek(`SCOPE#${scope}`, 'LEASE');
   const live = lease !== undefined && lease['released'] !== true && Number(lease['expiresAt']) >= bench.clock.now();
@@ -237,7 +236,7 @@ function commits(stage: Stage): Move[] {
   ];
 }
 
-/** Commit one is deployed at last: some line may wait for it by then, or not yet. */
+/** Completes commit one's deployment, whether or not a line is waiting yet. */
 const deployments = ({ past }: Stage): Move[] =>
   past.deployed
     ? []
@@ -253,7 +252,7 @@ const deployments = ({ past }: Stage): Move[] =>
         },
       ];
 
-/** Until when people may answer, or what they said holds for a run that waits. */
+/** When the approval request or a waiting run's approval expires. */
 const endOfTime = (stage: Stage): number =>
   Math.max(
     0,

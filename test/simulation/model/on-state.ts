@@ -1,4 +1,4 @@
-/** What must hold in every state, and from one state to the next; and where nothing is left to be delivered. */
+/** Invariants on states, transitions and idle states. */
 
 import type { PlanStale } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -8,7 +8,6 @@ import type { ApprovalRequest } from '../../../shared/store/approvals/approval-r
 import { enough } from './on-write.ts';
 import { quiet, runOfCommit, type Stage } from './stage.ts';
 
-/** What the judges look at. */
 export interface Seen {
   readonly runs: ReadonlyMap<string, Run>;
   readonly questions: readonly ApprovalRequest[];
@@ -47,7 +46,7 @@ export function judgeStep(stage: Stage, before: Seen, after: Seen): string[] {
   ];
 }
 
-/** P2: nobody is asked two things at once about one run. */
+/** P2: a run has at most one open approval request. */
 function oneQuestion({ questions, runs }: Seen): string[] {
   return [...runs.keys()].flatMap((run) => {
     const open = questions.filter((one) => one.run === run && one.state === 'open');
@@ -55,7 +54,7 @@ function oneQuestion({ questions, runs }: Seen): string[] {
   });
 }
 
-/** P7: a stop is recorded once; what it says first stays, and is completed once. */
+/** P7: a stale record is written once, completed once and never rewritten. */
 function stopsOnce(before: Seen, after: Seen): string[] {
   const many = [...after.stops.keys()].filter((key) => key.endsWith('once more')).map(() => 'P7: two plan.stale for one stop');
   const rewritten = [...before.stops].flatMap(([key, was]) => {
@@ -71,19 +70,19 @@ function stopsOnce(before: Seen, after: Seen): string[] {
   return [...many, ...rewritten, ...strange];
 }
 
-/** P7: a round that was let go, or was to be, is raised only once its stop is on record. */
+/** P7: an approved round is replaced only after its stale record is written. */
 function stopFirst({ past }: Stage, before: Seen, after: Seen): string[] {
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
-    // A recheck is a round of its own: it looks whether there is anything to stop for.
+    // A recheck starts a round without a stale record.
     if (!was || was.round === now.round || now.recheck?.round === now.round || was.phase === 'waiting' || was.phase === 'done') return [];
-    // A step that lets a run wait looks once more whether it need not any more, and has the guard look again at once (P5).
+    // A run about to wait restarts the approval check if its deployment has already arrived (P5).
     if (past.deployed && ['applying', 'settling'].includes(was.phase) && now.phase === 'guarding') return [];
     return after.stops.has(`${id} ${was.round}`) ? [] : [`P7: ${named(id)} plans again, and no plan.stale says why [unrecorded-stale]`];
   });
 }
 
-/** I12: each question after the first comes of a stop of its own, and shows what was planned after it. */
+/** I12: each later approval request has its own stale record and a newer plan. */
 function questionPerStop({ runs, stops, questions }: Seen): string[] {
   return [...runs].flatMap(([id, { question }]) => {
     const mine = [...stops].filter(([key]) => key.startsWith(id)).map(([, stop]) => stop);
@@ -94,12 +93,12 @@ function questionPerStop({ runs, stops, questions }: Seen): string[] {
   });
 }
 
-/** P7: our own half-done work is not drift: a stop has a reason outside. */
+/** P7: only an outside change makes a plan stale, never our own interrupted work. */
 function stopsForNothing({ past }: Stage, { stops }: Seen): string[] {
   return stops.size === 0 || past.moved ? [] : ['P7: plan.stale, and nothing had moved [false-stale]'];
 }
 
-/** P7: where a line failed in the round that was stopped, the failure wins: nobody is asked again. */
+/** P7: a failed line takes precedence over replanning. */
 function failureFirst({ bench }: Stage, before: Seen, after: Seen): string[] {
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
@@ -110,7 +109,7 @@ function failureFirst({ bench }: Stage, before: Seen, after: Seen): string[] {
   });
 }
 
-/** An end is an end, and says what it was that ended it. */
+/** A finished run never changes its phase or outcome. */
 function endsOnce(before: Seen, after: Seen): string[] {
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
@@ -118,19 +117,16 @@ function endsOnce(before: Seen, after: Seen): string[] {
   });
 }
 
-/** A function throws only where it dies: everything else is an end or comes back on purpose. */
+/** Functions throw only for injected crashes and deliberate retries. */
 function failedSteps({ bench }: Stage, { log }: Seen): string[] {
   const thrown = bench.logged.slice(log).filter(({ level, message }) => level === 'thrown' && !message.startsWith('Died'));
   return thrown.map(({ message }) => `I11: a function failed: ${message}`);
 }
 
-/** How often the schedule looks before what stands still stands for good. */
+/** Sweeps to run before a run counts as stuck. */
 const looks = 3;
 
-/**
- * What the platform makes of a state in which no message is left, with no more faults: its schedule looks, and everything is delivered. Then
- * every run has ended or waits for people, and nobody waits for an answer that is there.
- */
+/** Sweeps and delivers without faults, then checks that every run has ended or is waiting for something that has not happened. */
 export async function judgeRest(stage: Stage): Promise<string[]> {
   const { bench } = stage;
   for (let look = 0; look < looks; look += 1) {
@@ -162,7 +158,7 @@ function atRest(stage: Stage, run: Run, open: readonly ApprovalRequest[]): strin
   if (run.phase === 'done') return [...endings(stage, run), ...(executions.length > 0 ? [`I11: ${named(run.id)} has ended, and its execution has not`] : [])];
   if (run.phase === 'waiting' && !stage.past.deployed)
     return executions.length > 0 ? [`I11: ${named(run.id)} waits for a deployment, and its execution is open`] : [];
-  if (run.phase !== 'awaiting') return [`I11: ${named(run.id)} stands still in ${run.phase}`];
+  if (run.phase !== 'awaiting') return [`I11: ${named(run.id)} stalls in ${run.phase}`];
   if (!open.some((question) => question.run === run.id)) return [`I11: ${named(run.id)} is parked, and its question is not open`];
   if (executions.length !== 1) return [`I11: ${executions.length} executions wait for the answer of ${named(run.id)}`];
   const answers = stage.past.said.filter((one) => one.run === run.id && one.q === run.question?.q && one.digest === run.question.digest);
@@ -170,13 +166,13 @@ function atRest(stage: Stage, run: Run, open: readonly ApprovalRequest[]): strin
   return answers.some(({ verdict, person }) => verdict === 'reject' && person !== 'mona') ? [`P7: ${named(run.id)} was rejected, and waits`] : [];
 }
 
-/** I12, R4.20: a stop stays without its last two fields only where planning again has not succeeded. */
+/** I12: a stale record stays incomplete only if replanning did not succeed. */
 const unfinished = ({ replanned, differs }: PlanStale, run: Run | undefined): string[] =>
   (replanned === null || differs === null) && (run?.outcome === 'complete' || run?.phase === 'awaiting')
     ? ['I12: a stop was planned over, and its record does not say so']
     : [];
 
-/** Each end has a reason that lies outside the code. */
+/** Every outcome must have an external cause. */
 function endings(stage: Stage, { id, outcome, question, stopping }: Run): string[] {
   const answers = stage.past.said.filter((one) => one.run === id && one.q === question?.q && one.digest === question?.digest);
   if (stopping?.cause === 'cancelled' && outcome === 'complete') return [`P1: ${named(id)} was cancelled, and ended complete`];

@@ -1,4 +1,4 @@
-/** What must hold at the moment a request leaves for the provider of a protected environment. None of it asks the code under test. */
+/** Invariants on each provider write in a protected environment. Independent of the code under test. */
 import { createHash } from 'node:crypto';
 import type { Effect } from '../../../shared/model/approval/effect.ts';
 import type { PlanDocument } from '../../../shared/model/approval/plan-document.ts';
@@ -20,10 +20,7 @@ export function judgeWrite(stage: Stage, sent: Sent): string[] {
 
 const told = ({ method, name, from, to }: Sent): string => `${method} ${name}: ${from ?? 'nothing'} → ${to ?? 'nothing'}`;
 
-/**
- * I7: enough of those who may have approved, before the guard judged, a document of this run and its question; nobody who may had rejected it
- * by then; and exactly this write, over exactly what is there, is among its effects of this line. Or it removes what the run itself made.
- */
+/** I7: the exact write must be in a plan with enough timely approvals and no rejection, unless it deletes what the run created. */
 function unapproved(stage: Stage, sent: Sent): string[] {
   const { run } = sent;
   if (run.phase === 'rolling-back' && sent.method === 'DELETE' && stage.past.made.get(sent.id ?? '') === run.id) return [];
@@ -33,7 +30,7 @@ function unapproved(stage: Stage, sent: Sent): string[] {
   return covered ? [] : [`I7: ${told(sent)}, and that is no effect of what had been approved`];
 }
 
-/** The run's newest question that has any approval, where it has enough of them and no rejection. */
+/** The run's newest request with any approval, if it has enough and no rejection. */
 function digestsApproved(stage: Stage, run: string): { readonly digest: string; readonly q: number }[] {
   const asked = stage.past.said.filter((one) => one.run === run);
   const now = stage.bench.memory.peek(`RUN#${run}`, 'META')?.['honoured'] as { q: number; digest: string } | undefined;
@@ -42,10 +39,10 @@ function digestsApproved(stage: Stage, run: string): { readonly digest: string; 
   return enough(stage, answers) ? [now] : [];
 }
 
-/** Who wrote every commit, and may take back what they started, and no more. */
+/** The author of every commit, who may reject but not approve. */
 const author = 'mona';
 
-/** Whether the answers to one question let its run go on: told by the setting, not by the policy's reader. */
+/** Whether the decisions approve the run, according to the setting rather than the policy code. */
 export function enough({ setting }: Pick<Stage, 'setting'>, answers: readonly Said[]): boolean {
   const counted = answers.filter(({ person, inTime }) => inTime && person !== author && setting.people.includes(person));
   if (answers.some(({ person, inTime, verdict }) => inTime && verdict === 'reject' && [...setting.people, author].includes(person))) return false;
@@ -63,23 +60,23 @@ const actionsOf: Readonly<Record<string, readonly string[]>> = { POST: ['create'
 function covers({ bench }: Stage, effect: Effect, { method, name, from, to, run }: Sent): boolean {
   const marked = (value: string | undefined) => (value === undefined ? undefined : fingerprint(bench.world().keys.fingerprint, sha256(value)).mac);
   const named = (JSON.parse(effect.address) as unknown[])[2] === `thing:${name}`;
-  // What was approved as the address of a deployment is that of the run's own commit, and nothing else.
+  // A pending deployment URL must resolve to that of the run's own commit.
   const as = effect.waitsFor.join() === 'a.url' ? to === addressOf(run) : effect.after?.mac === marked(to);
   return named && actionsOf[method]?.includes(effect.action) === true && effect.before?.mac === marked(from) && as;
 }
 
 const addressOf = ({ commit }: Sent['run']): string => `https://${commit.slice(0, 7)}.example.test`;
 
-/** P7: once a stop is on record, no further line begins; nor P1: once a person has cancelled the run. */
+/** No line starts after a stale record (P7) or a cancellation (P1). */
 const afterTheStop = ({ late, method, name }: Sent): string[] => (late ? [`P7: ${method} ${name} by a line that began after the stop [write-after-stop]`] : []);
 
-/** P7: whoever freezes an environment stops what the guard has not let go by then. */
+/** P7: a freeze blocks every run that has not passed the approval check. */
 function inAFreeze({ past }: Stage, { run, method, name }: Sent): string[] {
   if (past.frozen === undefined || past.frozen.includes(`${run.id} ${run.honoured?.q}`)) return [];
   return [`P7: ${method} ${name} in a frozen environment [frozen]`];
 }
 
-/** P7: what was approved holds for a run that waits until the decision's own time is over. */
+/** P7: a waiting run cannot use an expired approval. */
 const tooLate = ({ past }: Stage, { run, method, name }: Sent): string[] =>
   past.over?.includes(`${run.id} ${run.honoured?.q}`) ? [`P7: ${method} ${name} under a decision whose time was over [expired]`] : [];
 
@@ -90,7 +87,7 @@ function withoutLease({ bench }: Stage, { run, method, name }: Sent): string[] {
   return ours ? [] : [`I9: ${method} ${name} without the lease`];
 }
 
-/** I12: what was approved was planned over the ledger as it is, but for what the run itself wrote down. */
+/** I12: the ledger must be unchanged since planning, except for the run's own writes. */
 function overMovedState({ bench }: Stage, { run }: Sent): string[] {
   const digest = run.honoured?.digest;
   const body = digest === undefined ? undefined : bench.bucket.bodies(`plans/${digest}.json`).at(-1);

@@ -1,4 +1,4 @@
-/** Explores every beginning as far as the tests go, in a process of its own, and prints what was seen: a test runner's modules cost half as much again. */
+/** Explores all settings for the test in a separate process, because the test runner adds about 50% overhead. */
 import { type Explored, explore } from './explore.ts';
 import { settings } from './settings.ts';
 

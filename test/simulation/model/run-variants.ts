@@ -1,7 +1,4 @@
-/**
- * Looks for what each variant breaks, and prints what it finds first, by variant: all in one process, which reads and strips every file once.
- * `node test/simulation/model/run-variants.ts` or, with the way there, `… 'name of one'`.
- */
+/** Prints the first violation for each variant, in one process so that files are loaded once. Pass a variant's name to see its trace. */
 import { createGraphLoader } from '../../mutation/graphs.ts';
 import { storyText } from './story.ts';
 import { survivors, variants } from './variants.ts';

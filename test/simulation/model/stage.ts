@@ -1,4 +1,4 @@
-/** The world of the model: the workbench with few people in it, who send, decide and move things one at a time. */
+/** The harness and history on which the model explorer operates. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { ProviderHttp, ProviderRequest } from '../../../shared/model/op/op.ts';
@@ -11,38 +11,36 @@ import { principalOf } from '../../support/ports/people.ts';
 import { commitOf, openWorkbench, planOf, planPath, scopeOf, type Workbench } from '../../support/ports/workbench.ts';
 import type { Setting } from './settings.ts';
 
-/** What a person said of a question, as they saw it. */
 export interface Said {
   readonly run: string;
   readonly q: number;
   readonly digest: string;
   readonly person: string;
   readonly verdict: 'approve' | 'reject';
-  /** The guard had not begun to judge it. */
+  /** Made before the approval check started. */
   readonly inTime: boolean;
 }
 
-/** What has happened, for whoever judges a later state. */
 export interface Past {
   readonly said: readonly Said[];
-  /** Who made what is there, by the provider's id. */
+  /** The creating run, by provider id. */
   readonly made: ReadonlyMap<string, string>;
-  /** The provider takes nothing about x any more. */
+  /** The provider rejects writes to x. */
   readonly refusing: boolean;
-  /** Something has moved that the run had not written itself. */
+  /** Something was changed outside the run. */
   readonly moved: boolean;
-  /** Commit one is deployed, and the stack was told so. */
+  /** Commit one's deployment event has been sent. */
   readonly deployed?: boolean;
-  /** Runs that waited for longer than the decision they go on under holds, as run and question. */
+  /** Expired approvals, as run id and request number. */
   readonly over?: readonly string[];
-  /** Production is frozen: what was honoured before, as run and question, goes on, and nothing else. */
+  /** Set during a freeze: the approvals consumed before it, which may continue. */
   readonly frozen?: readonly string[];
 }
 
 /** What a function was called with. */
 export interface Work {
   readonly message: Queued['message'];
-  /** Its round had been stopped when it began, and it had not been at it before; or its run had been cancelled. */
+  /** The line first started after its round went stale, or its run was cancelled. */
   readonly late: boolean;
 }
 
@@ -50,13 +48,12 @@ export interface Stage {
   readonly bench: Workbench;
   readonly setting: Setting;
   past: Past;
-  /** What the way here has broken. */
+  /** Violations on the current path. */
   broken: string[];
-  /** The function that is at work. */
+  /** The current invocation. */
   readonly working: AsyncLocalStorage<Work>;
 }
 
-/** Where everything happens. */
 export const scope = scopeOf('main', 'production');
 /** The run that a commit's push starts. */
 export const runOfCommit = (commit: string): string => runIdOf(commit, { plan: { name: 'main' }, environment: 'production' });
@@ -88,7 +85,7 @@ export function openStage(setting: Setting, judgeWrite: (stage: Stage, sent: Sen
 export interface Sent {
   readonly method: string;
   readonly name: string;
-  /** Of the thing it is about; of one that is to be made there is none. */
+  /** The resource id; undefined for a create. */
   readonly id: string | undefined;
   readonly to: string | undefined;
   readonly from: string | undefined;
@@ -119,10 +116,10 @@ function isLate({ memory }: Workbench, { queue, message }: Queued): boolean {
   return line?.['attempt'] === 0 && memory.peek(`RUN#${message.run}`, `STALE#${message.round}`) !== undefined;
 }
 
-/** Delivers until nothing is left that is due, and whatever else comes of it. */
+/** Delivers until the queues are empty. */
 export const quiet = (stage: Stage): Promise<void> => until(stage, async () => false);
 
-/** The same, until something holds. */
+/** Delivers until the condition holds or the queues are empty. */
 export async function until(stage: Stage, holds: () => Promise<boolean>): Promise<void> {
   const { bench } = stage;
   for (let at = bench.queues.nextAt(), count = 0; at !== undefined && !(await holds()); at = bench.queues.nextAt(), count += 1) {
@@ -132,14 +129,14 @@ export async function until(stage: Stage, holds: () => Promise<boolean>): Promis
   }
 }
 
-/** Delivers what is due at this moment, and what that sends at once. */
+/** Delivers due messages and their immediate follow-ups. */
 export async function dueNow(stage: Stage): Promise<void> {
   const { bench } = stage;
   const now = bench.clock.now() + 500;
   await until(stage, async () => (bench.queues.nextAt() ?? 0) > now);
 }
 
-/** Somebody pushes a commit of the default branch, with the setting's plan for it; or has one pushed again. */
+/** Pushes one of the setting's commits to the default branch. */
 export async function push({ bench, setting }: Stage, start: string, commit = start): Promise<string> {
   bench.code.commit(commitOf(commit), planPath, planOf(setting.commits[commit] ?? []));
   bench.code.commit(commitOf(commit), policyPath, policyOf(setting));

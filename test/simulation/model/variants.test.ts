@@ -18,6 +18,6 @@ test.each(variants.map((variant) => [variant.name, variant] as const))('%s: the 
   expect(found[name]?.[0]).toMatch(variant.breaks);
 });
 
-test.each(survivors.map(({ name, because }) => [name, because] as const))('%s: nothing breaks, for %s', (name) => {
+test.each(survivors.map(({ name, because }) => [name, because] as const))('%s: no violation, because %s', (name) => {
   expect(found[name]).toEqual([]);
 });

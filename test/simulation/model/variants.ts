@@ -1,7 +1,4 @@
-/**
- * The gate with one thing of it taken out, the beginning from which the model finds it, and what it finds broken. Each edit is made by the
- * loader of `test/mutation` while the file is loaded.
- */
+/** A mutant of the approval code, the setting that exposes it, and the expected violation. The loader in `test/mutation` applies the edits. */
 import { keyDecisionByRunOnly, storeTokenAfterDecisions, useNewStaleKey } from '../../mutation/common-edits.ts';
 import { dropCondition, type Edit, insertBefore, replace, setCondition, setValue, skip } from '../../mutation/edits.ts';
 import { apart, type Budget, nothing, type Setting, settingOf } from './settings.ts';
@@ -10,7 +7,6 @@ export interface Variant {
   readonly name: string;
   readonly edits: readonly Edit[];
   readonly setting: Setting;
-  /** The invariant that it breaks, as the model names it. */
   readonly breaks: RegExp;
 }
 
@@ -29,7 +25,7 @@ const waits: Partial<Setting> = {
 };
 const arriving: Setting = from({ answers: 1, stills: 1, minutes: 1 }, { begins: 'asking', faulty: 'control' });
 
-/** What else finds a decision that was given while a token was on its way: whoever hears it goes on without one, and the schedule looks. */
+/** Disables the two fallbacks for a decision that arrives before the token: continuing without one, and the sweep. */
 const netsAway: readonly Edit[] = [replace('request.continue-without-token', 'return $target()', '{{step.release}}'), setValue('sweep.awaiting', '0')];
 
 export const variants: readonly Variant[] = [
@@ -179,9 +175,7 @@ export const variants: readonly Variant[] = [
   },
 ];
 
-/**
- * What is taken out, and the model finds nothing broken: another safeguard holds. `because` says which.
- */
+/** Mutants that survive because of another safeguard, named in `because`. */
 export const survivors: readonly (Omit<Variant, 'breaks'> & { readonly because: string })[] = [
   {
     name: 'model: nobody goes on without a token, and the schedule does not look at what is parked',

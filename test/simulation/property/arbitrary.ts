@@ -1,4 +1,4 @@
-/** Stories at random. Small ones come more often, so that there is time for a thousand. */
+/** Generates scenarios, favoring small ones so that a thousand run quickly. */
 import fc from 'fast-check';
 import type { LineShape, Move, Revision, SaidShape, Story } from './story.ts';
 
@@ -27,7 +27,7 @@ const shapeNeeding = (needs: fc.Arbitrary<number[]>): fc.Arbitrary<LineShape> =>
 const loose = shapeNeeding(fc.array(pointer, { maxLength: 2 }));
 const free = shapeNeeding(fc.constant([]));
 
-/** Chains, fans, diamonds, and whatever else: told by what each line needs of those before it. */
+/** Dependency shapes such as chains, fans and diamonds. Each returns the earlier lines that a line needs. */
 const layouts: readonly ((at: number, count: number) => number[])[] = [
   (at) => [at - 1],
   () => [0],
@@ -76,7 +76,7 @@ const outside = weighted<Move>(
 const refusal = fc.record({ do: fc.constant('refuse'), method, times: fc.integer({ min: 1, max: 4 }) });
 const approve = always({ do: 'answer', verdict: 'approve' });
 
-/** A function stands still right before it writes something down, another run takes the scope over, and it goes on. */
+/** Stalls a function before a write, lets another run take over, then resumes it. */
 const frozenWrite: fc.Arbitrary<Move> = fc.record({
   do: fc.constant('fate'),
   after: fc.nat(60),

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-/** A text as an unlucky hand leaves it: a part of at most 40 characters replaced by one of the patches, or copied to another place. */
+/** Corrupts a text by replacing up to 40 characters with a patch, or copying them elsewhere. */
 export function damaged(text: string, patches: readonly string[]): fc.Arbitrary<string> {
   const place = fc.nat(text.length);
   const part = fc.tuple(place, place).map(([one, other]) => {

@@ -1,11 +1,11 @@
-/** Messages on their way: one at a time or two at once, in any order, to functions that may stand still. */
+/** Delivers messages in any order, with duplicates and stalls. */
 import type { Queued } from '../../support/ports/memory-queues.ts';
 import type { Stage } from './stage.ts';
 
-/** As long as SQS hides a message from others: six times the function's time-out, in seconds. */
+/** In seconds: six times the function timeout. */
 const hidden = 12;
 
-/** Delivers one message; a function that stands still keeps it, and the queue gives it to another one when its time is up. */
+/** Delivers one message. If the function stalls, the message is redelivered after the visibility timeout. */
 export async function deliverOne(stage: Stage, message: Queued, twice = false): Promise<void> {
   const { bench } = stage;
   stage.deliveries += 1;
@@ -18,7 +18,7 @@ export async function deliverOne(stage: Stage, message: Queued, twice = false): 
   bench.queues.deliver(message, hidden);
 }
 
-/** Delivers the next message, of those whose time has come the one that `pick` points at; false when there is none that is not held back. */
+/** Delivers the due message selected by `pick`. Returns false if only held messages remain. */
 export async function deliverNext(stage: Stage, pick = 0, twice = false): Promise<boolean> {
   const { clock, queues } = stage.bench;
   const isHeld = ({ message }: Queued) => 'run' in message && stage.held.has(message.run);
@@ -34,17 +34,16 @@ export async function deliverNext(stage: Stage, pick = 0, twice = false): Promis
   return true;
 }
 
-/** More than any story of thirty lines needs: one that does not come to rest fails instead of hanging. */
+/** Turns a livelock into a failure. */
 const most = 4_000;
 
-/** Delivers until nothing is left. @throws Error when it never comes to rest (I11). */
+/** Drains the queues. @throws Error if they never empty (I11). */
 export async function quiet(stage: Stage): Promise<void> {
   for (let count = 0; await deliverNext(stage); count += 1) {
-    if (count > most) throw new Error(`I11: still no quiet after ${most} deliveries: ${JSON.stringify(stage.bench.queues.waiting().slice(0, 3))}`);
+    if (count > most) throw new Error(`I11: the queues are not empty after ${most} deliveries: ${JSON.stringify(stage.bench.queues.waiting().slice(0, 3))}`);
   }
 }
 
-/** Every function that stands still goes on, to its end. */
 export async function thaw(stage: Stage): Promise<void> {
   stage.bench.fates.thaw();
   await Promise.all(stage.standing.splice(0));

@@ -1,4 +1,4 @@
-/** How every story ends: the faults stop, everything comes to rest, an apply succeeds or says why, a second one writes nothing, a destroy leaves nothing. */
+/** After the faults stop, an apply must succeed or explain why not, a second one must write nothing, and a destroy must leave nothing. */
 import type { Run } from '../../../shared/model/run/run.ts';
 import { quiet, thaw } from './delivery.ts';
 import { thingById } from './house.ts';
@@ -10,7 +10,6 @@ import { keptNames, strangerValue } from './plan.ts';
 import { reportsOf } from './report.ts';
 import { again, answer, asking, closePull, command, isOpen, makeOutside, newestRun, otherPull, release, reopenPull, runsOf, type Stage } from './stage.ts';
 
-/** A property that does not hold, in sentences. */
 export class Broken extends Error {
   override readonly name = 'Broken';
 }
@@ -19,7 +18,7 @@ const refuse = (sentences: readonly string[]): void => {
   if (sentences.length > 0) throw new Broken(sentences.slice(0, 12).join('\n'));
 };
 
-/** No fault is left, and whatever stood still goes on. */
+/** Clears faults and resumes stalled functions. */
 async function faultsStop(stage: Stage): Promise<void> {
   const { bench } = stage;
   bench.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
@@ -28,10 +27,10 @@ async function faultsStop(stage: Stage): Promise<void> {
   await thaw(stage);
 }
 
-/** How often the schedule may come until nothing moves any more. */
+/** Maximum sweeps before the system must be idle. */
 const sweeps = 8;
 
-/** Delivers and sweeps until nothing is due, and judges. */
+/** Delivers and sweeps until idle, then checks the invariants. */
 async function rest(stage: Stage): Promise<void> {
   const { bench } = stage;
   await quiet(stage);
@@ -62,7 +61,7 @@ export async function end(stage: Stage): Promise<void> {
   await destroyed(stage);
 }
 
-/** A person's run that is not over: it is theirs, whatever becomes of the pull request. */
+/** Whether a CLI run is unfinished. Such a run is independent of the pull request's state. */
 const hasCommand = ({ bench }: Stage): boolean => runsOf(bench).some((run) => run.intent === 'apply' && run.phase !== 'done');
 
 async function endProtected(stage: Stage): Promise<void> {
@@ -71,7 +70,7 @@ async function endProtected(stage: Stage): Promise<void> {
   await replay(stage);
 }
 
-/** Runs to the end, its questions approved and its deployment finished. */
+/** Finishes a run by approving its requests and completing its deployment. */
 async function runOut(stage: Stage, start: () => Promise<unknown>): Promise<Run> {
   stage.bench.clock.advance(10_000);
   await start();
@@ -85,7 +84,7 @@ async function runOut(stage: Stage, start: () => Promise<unknown>): Promise<Run>
   return newestRun(stage) as Run;
 }
 
-/** An apply that succeeds, or says why it does not: then what it names is set right as it says, and it succeeds. */
+/** An apply must succeed, at the latest after following the advice in its errors. */
 async function applied(stage: Stage, start: () => Promise<unknown>): Promise<void> {
   let run = await runOut(stage, start);
   const told: string[] = [];
@@ -101,14 +100,14 @@ async function applied(stage: Stage, start: () => Promise<unknown>): Promise<voi
   refuse(notAsPlanned(stage));
 }
 
-/** Why a run did not do what it was to do. */
+/** The error codes of a run. */
 function codesOf({ bench }: Stage, run: Run): string[] {
   const report = reportsOf(bench, run.id).at(-1);
   const problems = [report?.problem, ...(report?.lines.map((line) => line.problem) ?? [])];
   return [...new Set(problems.flatMap((problem) => problem?.code ?? []))];
 }
 
-/** What a person does about a refusal. */
+/** Resolves a refusal as a user would. */
 async function setRight(stage: Stage, codes: readonly string[], start: () => Promise<unknown>): Promise<void> {
   const { bench } = stage;
   if (codes.includes('OWNED_BY_OTHER_SCOPE')) {
@@ -124,7 +123,7 @@ async function setRight(stage: Stage, codes: readonly string[], start: () => Pro
   await start();
 }
 
-/** I3: in a world that has not changed a second apply sends nothing. */
+/** I3: a second apply writes nothing if live state is unchanged. */
 async function secondApply(stage: Stage): Promise<void> {
   const before = stage.sent.length;
   const run = await runOut(stage, () => again(stage));
@@ -132,7 +131,7 @@ async function secondApply(stage: Stage): Promise<void> {
   refuse(run.outcome === 'complete' ? more : [...more, `I3: a second apply ended ${run.outcome}: ${codesOf(stage, run)}`]);
 }
 
-/** I10: whatever was delivered comes again, twice the last of it, and changes nothing. */
+/** I10: redelivering every message changes nothing. */
 async function replay(stage: Stage): Promise<void> {
   const before = worldOf(stage);
   const messages = stage.delivered.filter((_, at) => at % Math.ceil(stage.delivered.length / 60) === 0);
@@ -141,7 +140,7 @@ async function replay(stage: Stage): Promise<void> {
   refuse(differing(before, worldOf(stage)).map((part) => `I10: ${part} changed when messages came again`));
 }
 
-/** I8: after a destroy nothing is there that we made and nobody moved, and nothing is managed. */
+/** I8: a destroy empties the ledger and deletes everything we created, unless it was moved. */
 async function destroyed(stage: Stage): Promise<void> {
   const { bench } = stage;
   if (isOpen(stage, otherPull)) await runOut(stage, () => closePull(stage, otherPull));

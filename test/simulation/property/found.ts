@@ -1,4 +1,4 @@
-/** Counterexamples as files: shrunk, told again before anything else, and kept (R1.118). */
+/** Shrunk counterexamples, stored as files and replayed as regression tests. */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { type Story, story } from './story.ts';
 
 const folder = join(import.meta.dirname, 'found');
 
-/** A story that once broke something: what it broke, and what became of that. */
+/** A scenario and the violation that it once caused. */
 const kept = z.strictObject({ broke: z.string().min(1), story });
 
 export interface Found {
@@ -16,14 +16,13 @@ export interface Found {
   readonly story: Story;
 }
 
-/** Every counterexample that is kept, of one place. */
 export function foundIn(where: Story['where']): Found[] {
   const files = readdirSync(folder).filter((file) => file.endsWith('.json'));
   const all = files.sort().map((file) => ({ file, ...kept.parse(JSON.parse(readFileSync(join(folder, file), 'utf8'))) }));
   return all.filter((one) => one.story.where === where);
 }
 
-/** Keeps a shrunk counterexample. Returns its file. */
+/** Returns the file's path. */
 export function keep(told: Story, broke: string): string {
   mkdirSync(folder, { recursive: true });
   const body = `${JSON.stringify({ broke, story: told }, null, 2)}\n`;

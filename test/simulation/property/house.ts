@@ -1,4 +1,4 @@
-/** The workbench, watched: what each function sends to the provider is noted together with who sent it and what the table said just then. */
+/** The harness with a log of provider writes, each with its run and the table's state at the time. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
@@ -12,45 +12,42 @@ import { openWorkbench, type Workbench, type WorkbenchParts } from '../../suppor
 /** A write that reached the provider. */
 export interface Sent {
   readonly method: 'POST' | 'PATCH' | 'DELETE';
-  /** Name and id of the thing; a create's id is the one it was given, where it was made. */
+  /** The resource's name and id. A create has an id only if it succeeded. */
   readonly name: string;
   readonly id: string | undefined;
   readonly value: string | undefined;
-  /** What the thing held before. */
+  /** The previous value. */
   readonly from: string | undefined;
   /** Whether it took effect. */
   readonly done: boolean;
-  /** The run as it stood then, and the line that was worked on. */
+  /** The run at the time of the write. */
   readonly run: Run;
   readonly line: string;
   readonly at: number;
-  /** The lease of the run's scope as it stood then. */
+  /** The scope's lease at the time of the write. */
   readonly lease: Item | undefined;
-  /** How many writes the table had taken by then. */
+  /** The number of earlier table writes. */
   readonly after: number;
-  /** What the run's scope had in its ledger under that name. */
+  /** The resource's ledger entry at the time of the write. */
   readonly entry: Entry | undefined;
 }
 
 export interface House {
   readonly bench: Workbench;
   readonly sent: Sent[];
-  /** Ids of everything that our requests made. */
+  /** Ids of the resources that Lockkeeper created. */
   readonly ours: Set<string>;
   /** Every message that was ever delivered. */
   readonly delivered: Queued[];
   deliver(message: Queued): Promise<void>;
-  /** Works on a message: what is sent to the provider meanwhile is noted as its run's. */
+  /** Attributes provider writes during `work` to this message's run. */
   working<T>(message: Queued, work: () => Promise<T>): Promise<T>;
 }
 
 export const scopeOfRun = (run: Pick<Run, 'repository' | 'plan' | 'environment' | 'scope'>): string =>
   [run.repository.id, run.plan.name, run.environment, run.scope].map(encodeURIComponent).join('#');
 
-/**
- * The example op as a careful one would be: a value that it reads may have been a secret of an older plan, whose name nobody knows any more,
- * so it is neither shown as what was there before nor given out as public.
- */
+/** The example op with all live values treated as sensitive, since any may be a secret from an older plan. */
 const careful: Op<never> = {
   ...(things as unknown as Op<never>),
   outputs: { ...things.outputs, value: { available: 'immediate', sensitive: true, about: 'Its value.' } },
@@ -60,16 +57,15 @@ const careful: Op<never> = {
       fields: change.fields.map((field) => (field.before.state === 'literal' ? { ...field, before: { state: 'sensitive' } } : field)),
     })),
 };
-/** No id stands in another one: a value that is one of them may be a secret, and is masked wherever it stands. */
+/** The trailing dash keeps one id from containing another, which would interfere with masking. */
 const thingId = (count: number): string => `id-${count}-`;
-/** Ops of which the example's is the careful one. */
 export const carefully = (ops: OpRegistry): OpRegistry => ({
   ...ops,
   find: (adapter, op) => (exampleRegistry.find(adapter, op) ? (careful as unknown as Op) : ops.find(adapter, op)),
 });
 const registry = carefully(exampleRegistry);
 
-/** A provider that repeats what it was sent, as many do. */
+/** Adds the sent value to an error, as many providers do. */
 const echoed = ({ problem }: LockkeeperError, value = ''): LockkeeperError =>
   new LockkeeperError({ ...problem, message: `${problem.message} It was sent ${value}.`, details: { sent: value } });
 
@@ -81,7 +77,6 @@ export const entriesIn = (bench: Workbench, scope?: string): Entry[] =>
     .items((item) => item.sk.startsWith('LEDGER#') && (scope === undefined || item.pk === `SCOPE#${scope}`))
     .flatMap((item) => item['entries'] as Entry[]);
 
-/** @param stack a person's own machine, or an AWS account. */
 export function openHouse(parts: WorkbenchParts = {}, stack: 'embedded' | 'deployed' = 'embedded'): House {
   const working = new AsyncLocalStorage<Queued>();
   const sent: Sent[] = [];
@@ -136,5 +131,4 @@ export function openHouse(parts: WorkbenchParts = {}, stack: 'embedded' | 'deplo
   };
 }
 
-/** A thing at the provider by its id. */
 export const thingById = (bench: Workbench, id: string | undefined) => bench.provider.things().find((one) => one.id === id);

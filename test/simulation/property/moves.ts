@@ -1,4 +1,4 @@
-/** What each move of a story does. */
+/** Executes the moves of a scenario. */
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Thing } from '../../support/ports/example-provider.ts';
 import { deliverNext, quiet, thaw } from './delivery.ts';
@@ -6,10 +6,8 @@ import { strangerName, textOf } from './plan.ts';
 import { again, answer, asking, closePull, command, isOpen, makeOutside, newestRun, otherPull, release, reopenPull, runsOf, type Stage } from './stage.ts';
 import type { Move, Revision } from './story.ts';
 
-/** How many messages may be delivered while a story waits for something to happen. */
 const patience = 120;
 
-/** Plays one move. */
 export async function play(stage: Stage, move: Move): Promise<void> {
   const { bench } = stage;
   const { faults } = bench.provider;
@@ -25,7 +23,7 @@ export async function play(stage: Stage, move: Move): Promise<void> {
   if (move.do === 'fate') return meet(stage, move);
   if (move.do === 'thaw') return thaw(stage);
   if (move.do === 'refuse') faults.fail((call) => noted(stage, 'refusal', call.method === move.method), refused, move.times);
-  if (move.do === 'silence') faults.loseAnswer((call) => noted(stage, 'lost answer', call.method === move.method), move.effect, move.times);
+  if (move.do === 'silence') faults.loseAnswer((call) => noted(stage, 'lost response', call.method === move.method), move.effect, move.times);
   if (move.do === 'edit' || move.do === 'remove' || move.do === 'replace' || move.do === 'move') outside(stage, move);
   if (move.do === 'pass') bench.clock.advance(move.seconds * 1000);
   if (move.do === 'sweep') return swept(stage, move.minutes);
@@ -54,25 +52,25 @@ const isClosed = (stage: Stage): boolean => stage.story.where === 'preview' && !
 
 const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The provider refuses this.' });
 
-/** Whether a planted fault is met; if so, the story remembers. */
-function noted(stage: Stage, mark: 'refusal' | 'lost answer', isMet: boolean): boolean {
+/** Records that an injected fault was triggered. */
+function noted(stage: Stage, mark: 'refusal' | 'lost response', isMet: boolean): boolean {
   if (isMet) stage.marks.add(mark);
-  if (isMet && mark === 'lost answer') stage.crashed = true;
+  if (isMet && mark === 'lost response') stage.crashed = true;
   return isMet;
 }
 
-/** Closes the pull request; what a crash left, the destroy has to deal with. */
+/** Closes the pull request, leaving any crash debris to the destroy. */
 export async function close(stage: Stage): Promise<void> {
   if (stage.crashed && isOpen(stage) && runsOf(stage.bench).some((run) => run.kind === 'apply')) stage.marks.add('destroy after crash');
   await closePull(stage);
 }
 
-/** A run that has ended well since has dealt with whatever a crash left. */
+/** A successful run has cleaned up after earlier crashes. */
 function recovered(stage: Stage): void {
   if (newestRun(stage)?.outcome === 'complete') stage.crashed = false;
 }
 
-/** Brings the run to its question first, as far as it comes, and answers. */
+/** Advances the run to its approval request, if possible, and decides. */
 async function asked(stage: Stage, verdict: 'approve' | 'reject', by?: 'kim' | 'lee'): Promise<void> {
   await until(stage, () => asking(stage) !== undefined);
   await answer(stage, verdict, by);
@@ -85,7 +83,7 @@ async function meet(stage: Stage, { after, fate, of }: Extract<Move, { do: 'fate
   const met = fates.met();
   fates.plan(Number.MAX_SAFE_INTEGER, 'before');
   if (met === undefined) return;
-  if (fate === 'lost' || fate === 'unsent') stage.marks.add('lost answer');
+  if (fate === 'lost' || fate === 'unsent') stage.marks.add('lost response');
   else stage.marks.add('crash');
   stage.crashed = true;
 }
@@ -115,10 +113,7 @@ async function swept(stage: Stage, minutes: number): Promise<void> {
   recovered(stage);
 }
 
-/**
- * Whatever is at work loses its messages for longer than its lease lives, and a newer run takes the scope over: after that both are
- * delivered again, and what stood still goes on.
- */
+/** Holds the current run's messages until a newer run has taken its lease, then resumes both. */
 async function takeover(stage: Stage, { after, revisions }: Extract<Move, { do: 'takeover' }>): Promise<void> {
   if (isClosed(stage)) return;
   const asks = stage.story.where === 'protected';
@@ -142,12 +137,12 @@ async function takeover(stage: Stage, { after, revisions }: Extract<Move, { do: 
 
 const heldLeases = ({ bench }: Stage) => bench.memory.items((item) => item.sk === 'LEASE' && item['released'] !== true);
 
-/** Delivers until something is so, as far as there is patience. */
+/** Delivers until the condition holds or the limit is reached. */
 async function until(stage: Stage, isSo: () => boolean): Promise<void> {
   for (let left = patience; left > 0 && !isSo(); left -= 1) if (!(await deliverNext(stage))) return;
 }
 
-/** Another pull request that wants some of the names that are there, and one of its own. */
+/** Opens another pull request that declares some existing resources and one new one. */
 async function other(stage: Stage, wants: readonly number[]): Promise<void> {
   const { bench, plan } = stage;
   const names = [...plan.flatMap((line) => Object.keys(line.things)), strangerName(0)];

@@ -1,4 +1,4 @@
-/** Each oracle sees what it is there for: a story that ended well is spoilt in one place, and the oracle of that place says so. */
+/** Tests each oracle by corrupting one detail of a successful scenario. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Sent } from './house.ts';
 import { always } from './oracles/always.ts';
@@ -16,7 +16,7 @@ const storyOf = (where: Story['where'], moves: Move[]): Story => ({ where, stran
 const said = (stage: Stage): string => always.flatMap((oracle) => oracle(stage)).join('\n');
 const spoil = (stage: Stage, change: Partial<Sent>): void => void stage.sent.push({ ...(stage.sent[0] as Sent), ...change });
 const run = (stage: Stage, change: object): Sent['run'] => ({ ...(stage.sent[0] as Sent).run, ...change }) as Sent['run'];
-/** Writes an item as no code of ours would. */
+/** Writes an item directly, bypassing the product code. */
 const plant = (stage: Stage, pk: string, sk: string, item: object): Promise<unknown> =>
   stage.bench.memory.table.write({ pk, sk }, { put: { ...item } }, { is: 'always' });
 
@@ -27,7 +27,7 @@ const begin =
     told = await tell(storyOf(where, moves), setStage(storyOf(where, moves)));
   };
 
-describe('of a pull request', () => {
+describe('oracles for a pull request', () => {
   const scope = 'SCOPE#7101#main#preview#pr-7';
   beforeEach(begin('preview'));
 
@@ -36,7 +36,7 @@ describe('of a pull request', () => {
     expect(said(told)).toMatch(/^I1: a secret is in log/m);
   });
 
-  test('I2: a thing that a failed run made and left', async () => {
+  test('I2: a resource left by a failed run', async () => {
     const [made] = runsOf(told.bench).filter(({ kind }) => kind === 'apply');
     const thing = told.bench.provider.edit('left', '1');
     told.ours.add(thing.id);
@@ -51,12 +51,12 @@ describe('of a pull request', () => {
     expect(said(told)).toMatch(/^I4: planning run .* sent POST/m);
   });
 
-  test('I5: a stranger’s thing that is deleted', () => {
+  test('I5: a deleted foreign resource', () => {
     spoil(told, { method: 'DELETE', id: told.bench.provider.find('taken-0')?.id });
     expect(said(told)).toMatch(/^I5: .* sent DELETE/m);
   });
 
-  test('R0.4: somebody’s edit that is written over', () => {
+  test('R0.4: an overwritten outside change', () => {
     spoil(told, { method: 'PATCH', from: 'edited', entry: { createdBy: 'lockkeeper' } as Sent['entry'] });
     expect(said(told)).toMatch(/^R0.4: .* over edited, which nobody had recorded/m);
   });
@@ -77,10 +77,10 @@ describe('of a pull request', () => {
 
   test('I11: a run that never ends', async () => {
     await plant(told, 'RUN#stuck', 'META', { ...run(told, { id: 'stuck', phase: 'applying' }), item: 'run' });
-    expect(said(told)).toMatch(/^I11: run stuck rests in applying/m);
+    expect(said(told)).toMatch(/^I11: run stuck is stuck in applying/m);
   });
 
-  test('agreement: an entry that nobody claims, and a thing of ours in no ledger', async () => {
+  test('agreement: an unclaimed entry, and an unrecorded resource', async () => {
     const entry = { adapter: 'example', account: {}, key: 'thing:x', createdBy: 'lockkeeper', id: 'gone' };
     await plant(told, scope, 'LEDGER#x', { entries: [entry], line: 'x', fence: 99 });
     told.ours.add(told.bench.provider.edit('lost', '1').id);
@@ -88,19 +88,19 @@ describe('of a pull request', () => {
     expect(said(told)).toMatch(/^agreement: we made lost .* no ledger has it/m);
   });
 
-  test('as planned: a thing with another value (I3 begins from there)', () => {
+  test('a value that differs from the plan (precondition of I3)', () => {
     told.bench.provider.edit('n0', 'other');
     expect(notAsPlanned(told).join('\n')).toMatch(/as planned: n0 of line/);
   });
 
-  test('I3, I10: a world that changed', () => {
+  test('I3, I10: changed state', () => {
     const before = worldOf(told);
     told.bench.provider.edit('more', '1');
     expect(differing(before, worldOf(told))).toEqual(['provider']);
   });
 });
 
-describe('of a protected environment', () => {
+describe('oracles for a protected environment', () => {
   beforeEach(begin('protected', [{ do: 'answer', verdict: 'approve' }, { do: 'quiet' }]));
 
   test('I7: a write that nobody approved, another value than was approved, and a delete of what the run did not make', () => {
@@ -119,7 +119,7 @@ describe('of a protected environment', () => {
     expect(said(told)).toMatch(/^I7: .*: somebody rejected it in time/m);
   });
 
-  test('I12: a question that is open although its run is done, and one question too many', async () => {
+  test('I12: an open request of a finished run, and an extra request', async () => {
     const item = told.bench.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as { pk: string; sk: string };
     await plant(told, item.pk, `${item.sk}9`, { ...item, q: 9, state: 'open' });
     const all = said(told);

@@ -1,4 +1,4 @@
-/** A plan as the test knows it: lines that are revised, written down as a plan file, and what the provider must hold after it was applied. */
+/** The test's model of a plan and its revisions. */
 import type { LineShape, Revision, SaidShape } from './story.ts';
 
 type Output = Extract<SaidShape, { say: 'from' }>['output'];
@@ -12,7 +12,7 @@ export interface PlannedLine {
   readonly things: Readonly<Record<string, Said>>;
 }
 
-/** Secrets of the plan by variable: awkward ones, so that a careless encoding shows. */
+/** Secrets with special characters, to expose encoding mistakes. */
 export const secrets: Readonly<Record<string, string>> = {
   DATABASE_URL: 'postgres://app:p%40ss/"w\\ord@db.example.test/main?x=1',
   LONG_KEY: 'c2VjcmV0LWtleS1vZi10aGUtdGVzdA==',
@@ -26,7 +26,7 @@ export const textOf = (n: number): string => `v${n}`;
 
 const at = <T>(list: readonly T[], pointer: number): T => list[pointer % list.length] as T;
 
-/** Makes plans of one story. Names and ids are counted, so that none comes twice. */
+/** Generates one scenario's plans, with unique names and ids. */
 export function planner(strangers: number): {
   first(shapes: readonly LineShape[]): PlannedLine[];
   revise(plan: readonly PlannedLine[], by: readonly Revision[]): PlannedLine[];
@@ -84,14 +84,14 @@ export function planner(strangers: number): {
 
 export const namesIn = (plan: readonly PlannedLine[]): string[] => plan.flatMap((line) => Object.keys(line.things));
 
-/** Names whose value the plan leaves to whoever made them. */
+/** Resources declared with `keep`. */
 export const keptNames = (plan: readonly PlannedLine[]): string[] =>
   plan.flatMap(({ things }) => Object.entries(things).flatMap(([name, said]) => ('keep' in said ? [name] : [])));
 
 const mapSaid = (line: PlannedLine, change: (said: Said) => Said): PlannedLine['things'] =>
   Object.fromEntries(Object.entries(line.things).map(([name, said]) => [name, change(said)]));
 
-/** A line that does without another one: what came from there is said as text. */
+/** Removes a dependency, replacing its outputs with literals. */
 const without = (line: PlannedLine, id: string): PlannedLine => ({
   ...line,
   needs: line.needs.filter((need) => need !== id),
@@ -106,7 +106,7 @@ const renamed = (plan: readonly PlannedLine[], from: string, to: string): Planne
     things: mapSaid(line, (said) => ('from' in said && said.from === from ? { ...said, from: to } : said)),
   }));
 
-/** The lines as a plan file has them. */
+/** Converts lines to plan file entries. */
 export const changesOf = (plan: readonly PlannedLine[]): object[] =>
   plan.map(({ id, needs, busy, things }) => ({
     id,

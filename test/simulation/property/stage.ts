@@ -1,4 +1,4 @@
-/** One story while it is played: the house, the plan as it is now, what people answered and what outsiders did. */
+/** The state of a running scenario: harness, current plan, decisions and outside changes. */
 
 import type { Run } from '../../../shared/model/run/run.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
@@ -8,9 +8,9 @@ import { entriesIn, type House, openHouse } from './house.ts';
 import { changesOf, type PlannedLine, planner, secrets, strangerName, strangerValue } from './plan.ts';
 import type { Story } from './story.ts';
 
-/** What happened in a story, for the distribution. */
+/** Events counted to check the scenarios' distribution. */
 export type Mark =
-  | 'lost answer'
+  | 'lost response'
   | 'edit'
   | 'takeover'
   | 'destroy after crash'
@@ -27,10 +27,10 @@ export interface Answer {
   readonly q: number;
   readonly digest: string;
   readonly verdict: 'approve' | 'reject';
-  /** Whether the run still waited for it: one that comes later changes nothing. */
+  /** Whether the run was still waiting for this decision. */
   readonly inTime: boolean;
   readonly at: number;
-  /** Who gave it, where it may be taken back. */
+  /** The user, if the decision can be withdrawn. */
   readonly by?: string;
 }
 
@@ -44,20 +44,20 @@ export interface Stage extends House {
   otherCommit: string | undefined;
   /** Runs whose messages are held back. */
   readonly held: Set<string>;
-  /** Deliveries whose function stands still. */
+  /** Stalled deliveries. */
   readonly standing: Promise<void>[];
   readonly answers: Answer[];
   readonly marks: Set<Mark>;
-  /** Ids that somebody at the console gave another name. */
+  /** Ids of resources renamed by hand. */
   readonly moved: Set<string>;
-  /** Ids that somebody made where an interrupted create of ours was looked for: by the marks of P4 nobody can tell whose they are. */
+  /** Ids of resources created by hand during our interrupted create, whose owner cannot be determined (P4). */
   readonly ambiguous: Set<string>;
-  /** A function died, or heard nothing, since a run last ended well. */
+  /** A crash or lost response occurred since the last successful run. */
   crashed: boolean;
   deliveries: number;
 }
 
-/** What the oracles look at: a house, and what people and outsiders did to it. */
+/** The oracles' input. */
 export type Seen = Pick<Stage, 'bench' | 'sent' | 'ours' | 'moved' | 'ambiguous' | 'answers' | 'deliveries'> & { readonly plan: readonly unknown[] };
 
 export const pullNumber = 7;
@@ -91,7 +91,7 @@ export function setStage(story: Story): Stage {
 
 export const isOpen = ({ bench }: Stage, number = pullNumber): boolean => bench.code.pulls.get(number)?.open === true;
 
-/** Commits the plan as it is now, and tells of it. */
+/** Commits the current plan and sends its event. */
 export async function release(stage: Stage): Promise<void> {
   const { bench, plan } = stage;
   stage.commit = `c${++stage.commits}`;
@@ -101,7 +101,7 @@ export async function release(stage: Stage): Promise<void> {
   await bench.event('synchronize', pullNumber, stage.commit);
 }
 
-/** Tells of the newest commit once more. */
+/** Sends another event for the newest commit. */
 export async function again(stage: Stage): Promise<void> {
   const { bench } = stage;
   if (stage.commit === '') return release(stage);
@@ -110,7 +110,7 @@ export async function again(stage: Stage): Promise<void> {
   else await bench.event('synchronize', pullNumber, stage.commit);
 }
 
-/** A person's run of the newest commit in the same scope. */
+/** Starts a CLI run of the newest commit. */
 export async function command(stage: Stage, intent: 'plan' | 'apply', reconcile = false): Promise<string | undefined> {
   const { bench, story } = stage;
   if (stage.commit === '') return undefined;
@@ -136,18 +136,16 @@ export async function reopenPull(stage: Stage): Promise<void> {
   await bench.event('reopened', pullNumber, stage.commit);
 }
 
-/** The run whose question is open, if any. */
 export const asking = ({ bench }: Stage): Run | undefined => runsOf(bench).find((run) => run.phase === 'awaiting');
 
 export const runsOf = (bench: Pick<Workbench, 'memory'>): Run[] => bench.memory.items((item) => item['item'] === 'run') as unknown as Run[];
 
 const isOlder = (one: Run, other: Run): boolean => (one.startedAt === other.startedAt ? one.id < other.id : one.startedAt < other.startedAt);
 
-/** The run that began last. */
 export const newestRun = ({ bench }: Stage): Run | undefined =>
   runsOf(bench).reduce<Run | undefined>((newest, run) => (newest && isOlder(run, newest) ? newest : run), undefined);
 
-/** Somebody at the machine answers the open question, and its run is woken. */
+/** Decides the open request as a local user and wakes its run. */
 export async function answer(stage: Stage, verdict: Answer['verdict'], by = atMachine.name): Promise<void> {
   const { bench } = stage;
   const run = asking(stage);
@@ -160,7 +158,7 @@ export async function answer(stage: Stage, verdict: Answer['verdict'], by = atMa
   await bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 }
 
-/** Somebody at the console makes a thing, or gives one another value. */
+/** Creates or changes a resource by hand. */
 export function makeOutside(stage: Stage, name: string, value: string): void {
   const { bench } = stage;
   const known = bench.provider.find(name);

@@ -1,10 +1,10 @@
-/** What one case is: a plan, what lies at the provider already, and what happens, as plain data that can be kept in a file. */
+/** A scenario as plain data: a plan, existing resources and a list of moves. */
 import { z } from 'zod';
 
-/** A number that points at one of however many things there are then: taken modulo their count. */
+/** An index, taken modulo the length of the list it points into. */
 const pointer = z.int().min(0);
 
-/** What a plan says of one thing's value. `taken`: under the name of something a stranger made, as that is (`same`) or otherwise. */
+/** A resource's planned value. `taken` uses the name of a foreign resource, with the `same` value or another. */
 const said = z.discriminatedUnion('say', [
   z.strictObject({ say: z.literal('text'), n: pointer }),
   z.strictObject({ say: z.literal('from'), at: pointer, output: z.enum(['id', 'value', 'token', 'url']) }),
@@ -13,7 +13,7 @@ const said = z.discriminatedUnion('say', [
   z.strictObject({ say: z.literal('keep'), n: pointer }),
 ]);
 
-/** One line; `needs` points at lines before it. `busy`: how many looks its new things take until they are there. */
+/** One line. `needs` indexes earlier lines, and `busy` is the number of polls that a create takes. */
 const shape = z.strictObject({ things: z.array(said).min(1).max(3), needs: z.array(pointer).max(3), busy: z.int().min(0).max(2) });
 
 const revision = z.discriminatedUnion('edit', [
@@ -26,29 +26,29 @@ const revision = z.discriminatedUnion('edit', [
 ]);
 
 const method = z.enum(['POST', 'PATCH', 'DELETE']);
-/** `frozen`: the function stands still, and goes on when it is thawed, whatever has happened meanwhile. */
+/** `frozen`: the function stalls until it is thawed. */
 const fate = z.enum(['before', 'after', 'lost', 'unsent', 'frozen']);
 
 const move = z.discriminatedUnion('do', [
-  /** A newer commit, and the event that tells of it. */
+  /** A new commit and its event. */
   z.strictObject({ do: z.literal('release'), revisions: z.array(revision).max(3) }),
-  /** The same commit, told again. */
+  /** Another event for the same commit. */
   z.strictObject({ do: z.literal('again') }),
   z.strictObject({ do: z.literal('plan') }),
   z.strictObject({ do: z.literal('reconcile') }),
   z.strictObject({ do: z.literal('close') }),
   z.strictObject({ do: z.literal('reopen') }),
   z.strictObject({ do: z.literal('answer'), verdict: z.enum(['approve', 'reject']), by: z.enum(['kim', 'lee']).optional() }),
-  /** Messages are delivered, in the order that `picks` says (of those that are visible), some of them twice. */
+  /** Delivers due messages in the order given by `picks`, some of them twice. */
   z.strictObject({ do: z.literal('deliver'), picks: z.array(pointer).max(40), twice: z.boolean() }),
   z.strictObject({ do: z.literal('quiet') }),
-  /** The call of a port that comes after so many (of the table's writes alone, if it says so) meets a fate, while messages are delivered. */
+  /** Injects a fault after `after` port calls, or table writes if `of` is set. */
   z.strictObject({ do: z.literal('fate'), after: pointer, fate, of: z.literal('table.write').optional() }),
   z.strictObject({ do: z.literal('thaw') }),
-  /** The provider refuses, or does not answer, the next requests of a kind. */
+  /** The provider rejects the next requests with this method, or loses their responses. */
   z.strictObject({ do: z.literal('refuse'), method, times: z.int().min(1).max(4) }),
   z.strictObject({ do: z.literal('silence'), method, effect: z.enum(['done', 'never']), times: z.int().min(1).max(2) }),
-  /** Somebody at the provider's console. */
+  /** Manual changes at the provider. */
   z.strictObject({ do: z.literal('edit'), at: pointer, n: pointer }),
   z.strictObject({ do: z.literal('remove'), at: pointer }),
   z.strictObject({ do: z.literal('replace'), at: pointer, n: pointer }),
@@ -56,7 +56,7 @@ const move = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('pass'), seconds: z.int().min(1).max(40) }),
   z.strictObject({ do: z.literal('sweep'), minutes: z.int().min(1).max(120) }),
   z.strictObject({ do: z.literal('deployed'), state: z.enum(['success', 'failure']) }),
-  /** The messages of the run at work are held back until another run has taken its lease over. */
+  /** Holds the current run's messages until another run has taken its lease. */
   z.strictObject({ do: z.literal('takeover'), after: pointer, revisions: z.array(revision).max(2) }),
   /** Another pull request wants these names, too. */
   z.strictObject({ do: z.literal('other'), wants: z.array(pointer).max(3) }),
@@ -64,12 +64,12 @@ const move = z.discriminatedUnion('do', [
 ]);
 
 export const story = z.strictObject({
-  /** `protected`: pushes to production, which people are asked about. `preview`: a pull request. */
+  /** `protected`: pushes to production, which need approval. `preview`: a pull request. */
   where: z.enum(['preview', 'protected']),
-  /** How many things strangers made before. */
+  /** The number of foreign resources at the start. */
   strangers: z.int().min(0).max(3),
   lines: z.array(shape).min(2).max(30),
-  /** The pull request is closed as soon as the faults stop, before anything has come to rest. */
+  /** Close the pull request as soon as the faults stop, without waiting until idle. */
   closedAtOnce: z.boolean(),
   moves: z.array(move).max(40),
 });

@@ -1,9 +1,9 @@
-/** How often what was to happen did happen, over all stories that did anything. */
+/** Event frequencies across the scenarios that wrote something. */
 import type { Mark, Stage } from './stage.ts';
 
 export interface Tally {
   add(stage: Stage): void;
-  /** The share of stories in which something happened, 0 to 1. */
+  /** The fraction of scenarios with this event. */
   share(mark: Mark): number;
   toString(): string;
 }

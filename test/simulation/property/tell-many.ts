@@ -5,9 +5,9 @@ import { setStage } from './stage.ts';
 import type { Story } from './story.ts';
 import { type Tally, tally } from './tally.ts';
 
-/** How many stories are told in all, over both places. */
+/** Total for preview and protected scenarios. */
 const runs = Number(process.env['LOCKKEEPER_PROPERTY_RUNS'] ?? 1000);
-/** The same stories every time, so that what breaks them is a change of the code; another number, or `random`, tells others. */
+/** Fixed by default, so that failures come from code changes. Accepts a number or `random`. */
 const given = process.env['LOCKKEEPER_PROPERTY_SEED'] ?? '5';
 
 export interface Told {
@@ -15,11 +15,7 @@ export interface Told {
   readonly stories: number;
 }
 
-/**
- * Tells a share of all stories; one in which nothing was written does not count. What breaks is shrunk and kept as a file.
- *
- * @throws Error that names seed, file, and every sentence that does not hold.
- */
+/** Runs a share of the total, not counting scenarios without writes. Shrinks and saves any counterexample. @throws Error with the seed, file and violations. */
 export async function tellMany(stories: fc.Arbitrary<Story>, share: number): Promise<Told> {
   const told = tally();
   const numRuns = Math.ceil(runs * share);

@@ -4,7 +4,7 @@ import { canaries } from './values.ts';
 
 const looked = canaries.filter(({ isWord }) => !isWord);
 
-it('there are twelve kinds of canaries and more', () => {
+it('there are at least twelve kinds of canary', () => {
   expect(canaries.length).toBeGreaterThanOrEqual(12);
   expect(new Set(canaries.map(({ value }) => value)).size).toBe(canaries.length);
 });
@@ -21,7 +21,7 @@ const encodings: Record<string, (value: string) => string> = {
   'in HTML': (value) => value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;').replaceAll("'", '&#39;'),
 };
 
-it.each(Object.entries(encodings))('each of them is found %s (I1)', (_how, encode) => {
+it.each(Object.entries(encodings))('every canary is found %s (I1)', (_how, encode) => {
   for (const { name, value } of looked) {
     const search = openSearch();
     search.learn(name, value);
@@ -29,7 +29,7 @@ it.each(Object.entries(encodings))('each of them is found %s (I1)', (_how, encod
   }
 });
 
-it('nothing is found where there is nothing, each text is counted once, and a value learnt later is looked for in all of them', () => {
+it('clean texts match nothing, are counted once, and are searched again for new values', () => {
   const tally: Tally = new Map();
   const search = openSearch(tally);
   for (const { name, value } of looked) search.learn(name, value);

@@ -1,14 +1,14 @@
 import { spellingsOf } from './spellings.ts';
 
-/** Looks for values in what lies in sinks. What was looked through once is not looked through again, unless a value was learnt since. */
+/** Searches output sinks for secrets. A text is searched again only after a new value is added. */
 export interface Search {
-  /** From now on this is looked for, under a name that may be told. */
+  /** Adds a value to search for. `name` is used in reports. */
   learn(name: string, value: string): void;
-  /** Which values stand in these texts, each as `<name> is in the <sink>`. */
+  /** Returns `<name> is in the <sink>` for each value found. */
   look(sink: string, texts: readonly string[]): string[];
 }
 
-/** Bytes that were looked through, by sink. */
+/** Bytes searched, by sink. */
 export type Tally = Map<string, number>;
 
 export function openSearch(tally: Tally = new Map()): Search {
@@ -31,7 +31,6 @@ export function openSearch(tally: Tally = new Map()): Search {
   };
 }
 
-/** The tally as lines for whoever reads the output of a test. */
 export const tallyText = (tally: Tally): string =>
   [...tally]
     .sort(([a], [b]) => (a < b ? -1 : 1))

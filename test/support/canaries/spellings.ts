@@ -1,7 +1,4 @@
-/**
- * How a value may be spelt by whoever writes it down. Made with Node's and the platform's own encoders, and with nothing of the
- * product: what the redactor forgets must not be forgotten here as well.
- */
+/** Encodings in which a secret could leak. Uses no product code, so that it cannot share the redactor's blind spots. */
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 const inAscii = (text: string): string => inJson(text).replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -10,7 +7,7 @@ const everyCharacter = (text: string, write: (point: number) => string): string 
 const inHtml = (text: string, apostrophe: string): string =>
   text.replace(/[&<>"']/g, (char) => ({ '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' })[char] ?? apostrophe);
 
-/** Base64 with some bytes before it that nobody knows: what is left out at both ends holds bits of a neighbour. */
+/** Base64 at every byte alignment, trimming the characters that depend on neighboring bytes. */
 function inBase64(value: string, encoding: 'base64' | 'base64url'): string[] {
   return [0, 1, 2].map((before) => {
     const text = Buffer.concat([Buffer.alloc(before), Buffer.from(value)]).toString(encoding);
@@ -18,13 +15,13 @@ function inBase64(value: string, encoding: 'base64' | 'base64url'): string[] {
   });
 }
 
-/** Of everything else at least this long is looked for: a shorter text stands anywhere by chance. */
+/** Shorter strings would match by chance. */
 const shortest = 5;
 const shortestCode = 6;
 
 const known = new Map<string, readonly string[]>();
 
-/** Every spelling of a value, its credential and each of its lines, that stands nowhere by chance. Found out once: hundreds of scenarios plant the same. */
+/** All encodings of a value, its credential part and each of its lines. Cached across scenarios. */
 export function spellingsOf(value: string): readonly string[] {
   const spellings = known.get(value) ?? spelt(value);
   known.set(value, spellings);

@@ -1,8 +1,8 @@
-/** Secrets of every shape that has been seen to get past a mask somewhere. Planted where they may be used, looked for everywhere else. */
+/** Secrets in shapes that commonly escape masking. */
 export interface Canary {
   readonly name: string;
   readonly value: string;
-  /** Not looked for: the word is used by us as well. It must not break what it happens to read like. */
+  /** A word that Lockkeeper also uses. Not searched for; masking it must not corrupt other data. */
   readonly isWord?: true;
 }
 

@@ -1,4 +1,4 @@
-/** The handlers that are deployed, each invocation on a world of its own. */
+/** The real Lambda handlers on the harness, with fresh ports for each invocation. */
 
 import type { APIGatewayProxyEventV2, APIGatewayProxyStructuredResultV2, Context, SQSBatchResponse, SQSRecord } from 'aws-lambda';
 import { deadLetterJob } from '../../../functions/dead-letter/job.ts';
@@ -15,12 +15,11 @@ import { signingSecret } from '../ports/in-slack.ts';
 import type { Mail } from '../ports/redelivery.ts';
 import { repository, type Workbench } from '../ports/workbench.ts';
 
-/** What its webhooks are signed with. */
 export const webhookSecret = 'the webhook secret of the simulator, long enough';
 
 export interface Handlers {
   readonly jobs: Jobs;
-  /** Of the queue that the message lies in. */
+  /** Calls the handler for the message's queue. */
   message(mail: Mail, record: SQSRecord, handBack: Requeue): Promise<SQSBatchResponse>;
   webhook(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;
   click(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;

@@ -1,4 +1,4 @@
-/** The fake cloud under a clock that the test drives. One serves many houses, one after the other. */
+/** The provider simulator on a manual clock. Reused by consecutive harnesses. */
 import { generateKeyPairSync } from 'node:crypto';
 import { vi } from 'vitest';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
@@ -6,18 +6,18 @@ import { type ManualClock, manualClock } from '../ports/manual-clock.ts';
 
 export interface ClockedCloud {
   readonly sim: Sim;
-  /** The one clock of cloud and houses. The process's `Date` follows it: what is signed for GitHub bears its time. */
+  /** Shared with the harness. `Date` follows it, so that GitHub tokens carry the same time. */
   readonly clock: ManualClock;
-  /** Sends requests to the cloud. One that the cloud leaves hanging meets its time-out at once, and the clock moves on by it. */
+  /** A hanging request times out at once and advances the clock by its timeout. */
   readonly fetch: typeof fetch;
-  /** Goes with `fetch`: the time-out of the request that it is handed to. */
+  /** Creates the timeout signal for `fetch`. */
   readonly deadline: (ms: number) => AbortSignal;
   /** PEM key of the GitHub App. */
   readonly privateKey: string;
   stop(): Promise<void>;
 }
 
-/** Later than everything the seeded cloud holds. */
+/** Later than every timestamp in the seed data. */
 export const dawn = Date.UTC(2026, 1, 2, 8);
 
 interface Pending {

@@ -16,7 +16,7 @@ changes:
   - { id: db, adapter: neon, op: branch, name: feat }
 `;
 
-it('plays a pull request from its webhook to its removal, through the handlers and over HTTP', async () => {
+it('runs a pull request from webhook to destroy through the handlers and real adapters', async () => {
   const house = openHouse(cloud);
   const { control } = house.sim;
   control.edit('github.push', { branch: 'feat', files: { 'release.plan.yaml': plan } });
@@ -34,7 +34,7 @@ it('plays a pull request from its webhook to its removal, through the handlers a
   expect(house.sim.writes({ provider: 'neon' }).map(({ method }) => method)).toEqual(['POST', 'POST', 'DELETE']);
 });
 
-it('lets the time-out of a request come at once when the cloud leaves it hanging', async () => {
+it('a hanging request times out without real waiting', async () => {
   const house = openHouse(cloud);
   const { control } = house.sim;
   control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hang: true });

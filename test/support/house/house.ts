@@ -1,7 +1,4 @@
-/**
- * Lockkeeper in one process and without waiting: the handlers' own code, the real adapters and GitHub client over HTTP to the fake
- * cloud, table, queues, bucket and state machine in memory, and a clock that moves when nothing else is left to do.
- */
+/** The in-memory harness configured with the real handlers, adapters and GitHub client, which call the provider simulator over HTTP. */
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { allowList } from '../../../functions/github-webhook/allow-list.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
@@ -28,7 +25,7 @@ import { type ClockedCloud, dawn } from './cloud.ts';
 import { post } from './mail.ts';
 import { secretStores } from './secret-stores.ts';
 
-/** The times of a deployed stack: nobody waits for them here. */
+/** The timing of a real installation. */
 export const houseTiming: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
 
 export { signingSecret } from '../ports/in-slack.ts';
@@ -36,36 +33,36 @@ export { signingSecret } from '../ports/in-slack.ts';
 const botToken = 'xoxb-the-bot-token-of-the-house';
 
 export interface HouseOptions {
-  /** A person's own machine, or an AWS account. */
+  /** Default: `deployed`. */
   readonly stack?: Ports['stack'];
   readonly timing?: Partial<Timing>;
-  /** Ops beside those that there are. */
+  /** Ops to add to the built-in ones. */
   readonly adapters?: readonly Op[];
-  /** What the cloud holds at the start; the demo's seed when absent. */
+  /** The simulator's initial state. Default: the demo seed. */
   readonly state?: CloudState;
 }
 
 export interface MemoryHouse extends Pick<Workbench, 'clock' | 'memory' | 'bucket' | 'queues' | 'states' | 'fates' | 'world' | 'deliver' | 'quiet' | 'run'> {
   readonly sim: ClockedCloud['sim'];
-  /** The infrastructure tool that runs for lines which are stacks. */
+  /** The fake tool for stack lines. */
   readonly stacks: FakeStacks;
-  /** Values by `<environment>/<name>`, as Secrets Manager has them below `lockkeeper/`; by `aws-sm://<id>` or `ssm://<name>` elsewhere. */
+  /** Keyed by `<environment>/<name>`, `aws-sm://<id>` or `ssm://<name>`. */
   readonly secrets: Map<string, string>;
   /** Everything that was logged, as the functions would have printed it. */
   readonly log: readonly string[];
   /** Every input and output of the state machine. */
   readonly machineInputs: readonly string[];
-  /** GitHub sends this, signed; under an id that was used before it is a redelivery. */
+  /** Sends a signed webhook. Reuse a delivery id to redeliver. */
   webhook(hook: Webhook, delivery?: string): Promise<{ readonly status: number; readonly body: string; readonly delivery: string }>;
-  /** Slack sends this. Returns the status of the answer. */
+  /** Sends a Slack request and returns the HTTP status. */
   click(request: SlackRequest): Promise<number>;
-  /** Called right before a function's request to a provider leaves. */
+  /** Called before each provider request. */
   beforeRequest: ((method: string, path: string) => Promise<void>) | undefined;
-  /** The line that is being worked on, of whichever run. */
+  /** The line of the current job. */
   lineAtWork(): string | undefined;
-  /** Some minutes pass, then the schedule fires, then quiet. `late`: so many minutes after it was to; `again`: the last event comes once more. */
+  /** Advances the clock, fires the schedule and drains the queues. `late`: the event's delay in minutes. `again`: repeat the last event. */
   tick(minutes?: number, event?: { readonly late?: number; readonly again?: true }): Promise<void>;
-  /** The nightly clean-up, then quiet. */
+  /** Runs the nightly cleanup and drains the queues. */
   night(): Promise<void>;
   /** Every run, oldest first. */
   runs(): Run[];
@@ -84,7 +81,7 @@ const serves = allowList(`${demo.owner}/${demo.repository}`);
 
 const connectionLost = (): Error => new TypeError('fetch failed', { cause: { code: 'ECONNRESET' } });
 
-/** A house on a cloud that is as new. */
+/** Resets the simulator and creates a harness on it. */
 export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): MemoryHouse {
   const { sim, clock } = cloud;
   sim.control.reset(options.state);
@@ -202,7 +199,7 @@ export function openHouse(cloud: ClockedCloud, options: HouseOptions = {}): Memo
       clock.advance(minutes * 60_000);
       states.expire();
       scheduledAt = again ? scheduledAt : clock.now() - late * 60_000;
-      // A schedule that fails comes again; it promises nothing to whoever started it.
+      // A failed sweep is only logged, since the next one replaces it.
       await handlers.schedule('tick', scheduledAt).catch((error: unknown) => void log.push(String(error)));
       await quiet();
     },

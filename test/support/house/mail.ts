@@ -1,4 +1,4 @@
-/** The two queues and their dead letters, as SQS and Lambda drive the handlers: one record an invocation. */
+/** Drives the queue handlers as SQS and Lambda do, with one record per invocation. */
 import type { Context, SQSBatchResponse, SQSEvent, SQSRecord } from 'aws-lambda';
 import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import type { ManualClock } from '../ports/manual-clock.ts';
@@ -7,7 +7,7 @@ import { type Mail, putBack } from '../ports/redelivery.ts';
 
 type Job = (event: SQSEvent, context: Context) => Promise<SQSBatchResponse>;
 
-/** The handlers, made with what hands a record back. */
+/** Handler factories, by queue. */
 export interface Jobs {
   readonly control: (handBack: Requeue) => Job;
   readonly lines: (handBack: Requeue) => Job;
@@ -15,13 +15,13 @@ export interface Jobs {
 }
 
 export interface Post {
-  /** Delivers one message: it is acknowledged, comes back, or is a dead letter from then on. */
+  /** Delivers one message, which is then acknowledged, retried or dead-lettered. */
   deliver(mail: Mail): Promise<void>;
   /** The message that is being worked on. */
   current(): Mail | undefined;
 }
 
-/** @param hiddenSeconds how long a message that failed stays away. */
+/** @param visibilityTimeout seconds until a failed message is retried. */
 export function post(queues: MemoryQueues, clock: ManualClock, jobs: Jobs, hiddenSeconds: number): Post {
   let current: Mail | undefined;
   let count = 0;
@@ -38,7 +38,7 @@ export function post(queues: MemoryQueues, clock: ManualClock, jobs: Jobs, hidde
     const { batchItemFailures } = await job(handBack)({ Records: [recordOf(mail, received, `m-${++count}`)] }, {} as Context);
     current = outer;
     if (batchItemFailures.length === 0) return;
-    clock.advance(1); // a message that is handed back at once still takes its time
+    clock.advance(1); // Even an immediate retry takes time.
     putBack(queues, mail, received, away ?? hiddenSeconds);
   }
 

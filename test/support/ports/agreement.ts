@@ -6,9 +6,8 @@ import { stillSealed } from './still-sealed.ts';
 import type { Workbench } from './workbench.ts';
 
 /**
- * What is wrong between table, bucket and provider when everything is at rest, as sentences; empty when all is well.
- * Runs are final (I11), no lease is live (I9), entries and claims name each other (I8), every entry is there and every
- * thing but `strangers` is an entry (I2, I8), nothing sealed and no open work is left (I1), the chain has no gap (I6).
+ * Checks an idle system: runs are finished (I11), no lease is live (I9), entries, claims and resources other than `foreign` match (I2, I8), no
+ * run secrets remain (I1), and receipts form a chain (I6). Returns the violations.
  */
 export function disagreements(bench: Workbench, strangers: readonly string[] = []): string[] {
   const items = bench.memory.items();
@@ -25,7 +24,7 @@ export function disagreements(bench: Workbench, strangers: readonly string[] = [
     else if (`${claim['scope']} ${claim['line']}` !== owner) wrong.push(`${owner} has an entry ${entry.key} that ${claim['scope']} ${claim['line']} claims`);
     if (entry.createdBy === 'intent') wrong.push(`${owner} still has an intent for ${entry.key}`);
   }
-  // What is in a stack its tool knows, and what is a part of something else whoever gave it: no provider here.
+  // Stacks and list items do not live at the example provider.
   const things = entries.filter(({ entry }) => entry.stack === undefined && entry.key.startsWith('thing:'));
   const known = new Set(things.filter(({ entry }) => entry.createdBy !== 'intent').map(({ entry }) => `${placeOf(entry)}${entry.key.slice('thing:'.length)}`));
   const there = bench.provider.names().map((name) => name.slice(0, name.indexOf('=')));
@@ -35,7 +34,7 @@ export function disagreements(bench: Workbench, strangers: readonly string[] = [
   return [...wrong, ...unrested(bench, items), ...liveLeases(bench), ...brokenReceipts({ bench })];
 }
 
-/** Claims whose entry is gone. A death between the two removals leaves one (P4): whoever wants the thing next takes it. */
+/** Claims without an entry. A crash during removal can leave one, and any scope may take it (P4). */
 export function abandonedClaims(bench: Workbench): string[] {
   const items = bench.memory.items();
   const held = new Set(items.filter((item) => item.sk.startsWith('LEDGER#')).flatMap((item) => (item['entries'] as Entry[]).map(identityHash)));

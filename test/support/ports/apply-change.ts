@@ -1,9 +1,8 @@
 import type { Change, Item, Key } from '../../../shared/ports/table.ts';
 
 /**
- * The item after a change, as DynamoDB would leave it: an update of nothing makes an item (even one that only takes
- * away: that is why conditions say `present`), a set without members is no attribute. Undefined: no item is left. It shares what it holds with
- * what it was and with the change: none of them is ever changed in place.
+ * Applies a change with DynamoDB's semantics: any update creates a missing item, and an empty set is removed. Returns undefined for a delete.
+ * Never mutates its inputs, but shares values with them.
  */
 export function applyChange(key: Key, before: Item | undefined, change: Change): Item | undefined {
   if ('delete' in change) return undefined;

@@ -1,4 +1,4 @@
-/** A deep copy of what an item may hold: several times faster than `structuredClone`, which the sweeps call a million times. */
+/** A deep copy for items. Several times faster than `structuredClone`, which matters in fault sweeps. */
 export function copyOf<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
   if (value instanceof Set) return new Set(value) as T;

@@ -1,11 +1,11 @@
 import type { Ids } from '../../../shared/ports/ids.ts';
 
 export interface CountingIds extends Ids {
-  /** What lets them go on from where they are now, as often as it is called. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
 }
 
-/** Ids in order: 26 characters, the count in the last ones, after `prefix` when two makers of ids must not meet. */
+/** Sequential 26-character ids. Use `prefix` to keep two generators apart. */
 export function countingIds(prefix = ''): CountingIds {
   let count = 0;
   return {

@@ -1,7 +1,7 @@
 import type { Queued } from './memory-queues.ts';
 import type { Workbench } from './workbench.ts';
 
-/** Delivers until `stop` holds of what comes next, before its time has come. Returns that message, still in its queue; undefined when all is quiet before. */
+/** Delivers until the next message satisfies `stop`, and returns it undelivered. Undefined if the queues empty first. */
 export async function deliverUntil(bench: Workbench, stop: (next: Queued) => boolean | Promise<boolean>): Promise<Queued | undefined> {
   for (let at = bench.queues.nextAt(); at !== undefined; at = bench.queues.nextAt()) {
     const due = Math.max(at, bench.clock.now());
@@ -23,6 +23,6 @@ export function holdBack(bench: Workbench): Queued[] {
   return held;
 }
 
-/** A message of the machine's state. */
+/** Whether the state machine sent the message from this step. */
 export const comesFrom = (message: Queued, step: string): boolean =>
   message.queue === 'control' && message.message.format === 2 && message.message.step === step;

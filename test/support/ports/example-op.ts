@@ -6,15 +6,15 @@ import { fieldHashes, isValue, type Resolved, type ResolvedParams, sideOf, type 
 import { scalar, value } from '../../../shared/plan/value-forms.ts';
 import { deployment, type Thing, thing } from './example-provider.ts';
 
-/** What the op read: things by key, those that are still being made among them. */
+/** Resources by key, including those still being provisioned. */
 type Live = ReadonlyMap<string, Thing>;
 
 const params = z.strictObject({
   /** Name → value. */
   things: z.record(z.string(), value(scalar)).default({}),
-  /** Stands before every name: part of the key. */
+  /** Prepended to every name, and so part of the key. */
   prefix: value(z.string()).optional(),
-  /** How many looks a new thing takes until it is there. */
+  /** The number of polls that a create takes. */
   busy: z.number().optional(),
   /** The environment the line says it writes. */
   environment: z.string().optional(),
@@ -109,7 +109,7 @@ async function awaitExternal(_given: ResolvedParams, call: OpCall): Promise<Reco
   return state === 'success' ? { url } : undefined;
 }
 
-/** `example.things`: any number of named values. Every behaviour an engine must deal with, and no HTTP. */
+/** `example.things`: named values that exercise every engine feature without HTTP. */
 export const things: Op<Live> = {
   adapter: 'example',
   name: 'things',

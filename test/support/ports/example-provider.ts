@@ -4,13 +4,13 @@ import type { ProviderHttp, ProviderRequest } from '../../../shared/model/op/op.
 import type { Clock } from '../../../shared/ports/clock.ts';
 import { createFaults, type Faults } from './faults.ts';
 
-/** One thing at the example provider. `busy`: how many more looks it takes until it is there. */
+/** A resource at the example provider. `busy`: polls remaining until it is ready. */
 export const thing = z.object({ id: z.string(), place: z.string(), name: z.string(), value: z.string(), createdAt: z.number(), busy: z.number() });
 export type Thing = z.infer<typeof thing>;
 
 export const deployment = z.object({ state: z.enum(['none', 'success', 'failure']), url: z.string() });
 
-/** What was built of a commit on request, with the values that there were then. */
+/** A build of a commit, with the values at that time. */
 export const build = z.object({ sha: z.string(), values: z.record(z.string(), z.string()) });
 export type Build = z.infer<typeof build>;
 
@@ -22,26 +22,25 @@ export interface ProviderCall {
   readonly name?: string;
 }
 
-/** A provider in memory: things with a value, made, changed and deleted by requests; a deployment for each commit. */
+/** An in-memory provider with named values and one deployment per commit. */
 export interface ExampleProvider {
   readonly http: ProviderHttp;
-  /** Names and values of what is there, sorted; `place/name` outside of `here`. */
+  /** Sorted `name=value` pairs, prefixed with `place/` unless the place is `here`. */
   names(): string[];
-  /** Copies of everything that is there. */
+  /** Copies of all resources. */
   things(): Thing[];
   find(name: string, place?: string): Thing | undefined;
-  /** A person at the console: makes or changes a thing, past every fault. */
+  /** Creates or changes a resource by hand, bypassing faults. */
   edit(name: string, value: string, place?: string): Thing;
-  /** A person gives a thing another name: it keeps its id. */
+  /** Renames a resource by hand, keeping its id. */
   rename(name: string, to: string): void;
   remove(name: string, place?: string): void;
   deploy(sha: string, state: 'success' | 'failure'): void;
-  /** Everything that was built on request, in order. */
   readonly builds: readonly Build[];
-  /** Every request that was meant to change something and arrived. */
+  /** Every write request that arrived. */
   readonly writes: ProviderCall[];
   readonly calls: ProviderCall[];
-  /** What brings the provider back as it is now, as often as it is called. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
   readonly faults: Faults<ProviderCall>;
 }
@@ -76,7 +75,7 @@ export function exampleProvider(clock: Pick<Clock, 'now'>, idOf: (count: number)
     return made;
   }
 
-  /** Every look at a busy thing brings it nearer to being there. */
+  /** Each read advances provisioning. */
   function look(found: Thing): Thing {
     const seen = { ...found };
     if (found.busy > 0) things.set(found.id, { ...found, busy: found.busy - 1 });

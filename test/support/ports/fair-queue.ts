@@ -1,16 +1,11 @@
 import type { MemoryQueues, Queued } from './memory-queues.ts';
 
-/**
- * Takes messages as SQS's fair queues hand them out: of those that are due, one of the group with the fewest in flight, the oldest of that
- * group's. `first-come` is a standard queue without groups.
- */
+/** Models SQS fair queues: takes the oldest due message of the group with the fewest in flight. `first-come` models a standard queue. */
 export interface FairQueue {
   take(queue: Queued['queue']): Queued | undefined;
-  /** Its message is done with. */
   done(message: Queued): void;
 }
 
-/** A queue in memory keeps nothing beside the message, which says its group itself. */
 export const groupOf = ({ message }: Pick<Queued, 'message'>): string => ('group' in message ? message.group : '');
 
 export function fairQueue(queues: MemoryQueues, now: () => number, order: 'fair' | 'first-come'): FairQueue {

@@ -7,42 +7,40 @@ export interface FakeCodeHost {
   readonly pulls: Map<number, PullRequest>;
   /** The merged pull request of a commit. */
   readonly merged: Map<string, number>;
-  /** What the host tried to tell, newest first, and what it was asked to tell again. */
+  /** The webhook delivery log, newest first, and the redelivery requests. */
   readonly deliveries: Delivery[];
   readonly askedAgain: string[];
-  /** When a pull request changed last, epoch ms: in 1970 where it is not said. */
+  /** Each pull request's last update, epoch ms. Default: 0. */
   readonly updated: Map<number, number>;
   /** Writes a file at a commit. */
   commit(sha: string, path: string, body: string): void;
-  /** Commits of one line of history, oldest first: what `ancestry` answers from. */
+  /** A linear history, oldest first, used by `ancestry`. */
   readonly history: string[];
-  /** Where a commit left the default branch, where it is not at the commit itself. */
+  /** Each commit's merge base. Default: the commit itself. */
   readonly mergeBases: Map<string, string>;
   /** Commits at the tips of branches; a branch that is not here is gone. */
   readonly tips: Map<string, string>;
   readonly comments: Map<string, string>;
   readonly checks: Map<string, CheckRun>;
-  /** What people may do, by login in small letters. */
+  /** Permissions by lowercase login. */
   readonly people: Map<string, Permission>;
-  /** What people wrote, by number; where no moment is said, a moment ago, whenever it is asked for. */
+  /** Comments by id. Without `at`, a comment appears just written. */
   readonly written: Map<number, Omit<Comment, 'at'> & Partial<Pick<Comment, 'at'>>>;
-  /** Logins that are no person's, in small letters. */
+  /** Lowercase logins of bots. */
   readonly bots: Set<string>;
-  /** Members of teams, by `organization/slug` in small letters; a team that is not here is one nobody is let see. */
+  /** Members by lowercase `organization/slug`. Other teams are hidden. */
   readonly teams: Map<string, readonly string[]>;
-  /** Issues, of which there are none. */
   readonly issues: FakeIssues;
   /** Who wrote a commit, by its SHA. */
   readonly authors: Map<string, readonly string[]>;
-  /** Where the host's repository differs from what a webhook says of it. */
+  /** Overrides for the repository that webhooks describe. */
   repository: Partial<Repository>;
-  /** What brings back as they are now what changes while runs go on: pull requests, tips, surfaces, people. As often as it is called. */
+  /** Snapshots pull requests, tips, comments, checks and permissions. Returns a reusable restore function. */
   keep(): () => void;
-  /** Runs before each question is answered: for a world that changes meanwhile. */
+  /** Called before each request, so that tests can change state mid-run. */
   onAsk: ((question: keyof CodeHost) => void) | undefined;
 }
 
-/** A repository's host in memory. */
 export function fakeCodeHost(now: () => number = () => 0): FakeCodeHost {
   const issues = fakeIssues(now);
   const files = new Map<string, string>();

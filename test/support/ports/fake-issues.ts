@@ -19,22 +19,22 @@ export interface FakeIssues {
   off: boolean;
   /** The present body. */
   body(number: number): string;
-  /** Somebody edits the body: as a person in a browser, with CR LF at the ends of lines. */
+  /** Edits the body as a browser does, with CRLF line endings. */
   edit(number: number, login: string, change: (body: string) => string, type?: string): void;
-  /** Somebody opens an issue of their own. */
+  /** Opens an issue as a user. */
   open(login: string, label: string, body: string): number;
-  /** Deleted, or moved away. */
+  /** Deletes or transfers an issue. */
   remove(number: number): void;
   close(number: number): void;
   /** How often a body was written by the App. */
   writes: number;
-  /** Runs right before each call is answered: for a world that changes meanwhile. */
+  /** Called before each request, so that tests can change state mid-run. */
   onCall: ((call: keyof HostIssues) => void) | undefined;
 }
 
 export const ourLogin = 'lockkeeper[bot]';
 
-/** @param now epoch ms; the host's clock tells seconds. */
+/** @param now epoch ms. Timestamps are truncated to seconds. */
 export function fakeIssues(now: () => number): FakeIssues {
   const kept: KeptIssue[] = [];
   const at = (): string => `${new Date(now()).toISOString().slice(0, 19)}Z`;

@@ -8,15 +8,15 @@ import { slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Chat } from '../../../shared/ports/chat.ts';
 import type { ManualClock } from './manual-clock.ts';
 
-/** Slack in this process: the product's own client, and the fake's routes in the place of the network. */
+/** The real Slack client, connected in process to the simulator's routes. */
 export interface FakeSlack {
   readonly chat: Chat;
   readonly state: SlackState;
   /** Every method that was called, in order. */
   readonly calls: string[];
-  /** What is answered in the place of the fake: `hang` never is, and the client gives up. Undefined: the fake answers. */
+  /** Overrides a response. `hang` times out, and undefined uses the simulator. */
   answer: ((method: string) => Answer | 'hang' | undefined) | undefined;
-  /** Messages of the channel itself, oldest first; and those below one. */
+  /** Top-level messages, oldest first. */
   cards(): Message[];
   below(ts: string): Message[];
 }
@@ -49,7 +49,7 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
   };
   let given = new AbortController();
 
-  /** Nothing comes: the client's time is up at once, since no clock is waited for here. */
+  /** Times out immediately. */
   function hang(): never {
     const { signal } = given;
     given.abort();

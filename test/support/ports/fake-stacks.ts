@@ -1,4 +1,4 @@
-/** An infrastructure tool in memory, whose root makes one thing of each of its variables: what is in its stacks, and how it misbehaves. */
+/** An in-memory infrastructure tool that creates one resource per variable, with configurable failures. */
 import { createHash } from 'node:crypto';
 import { stackKey } from '../../../shared/engine/stacks/effects.ts';
 import { decryptObject, sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
@@ -11,7 +11,7 @@ import type { MemoryToolRunner } from './memory-tool-runner.ts';
 export interface FakeState {
   lineage: string;
   serial: number;
-  /** What the state records, and what there is. */
+  /** Recorded and live resources. */
   readonly recorded: Map<string, string>;
   readonly live: Map<string, string>;
 }
@@ -21,20 +21,20 @@ export interface FakeStacks {
   readonly runner: MemoryToolRunner;
   /** By path and workspace. */
   readonly states: Map<string, FakeState>;
-  /** Who holds the tool's lock, where anybody does. */
+  /** The state lock's holder, if any. */
   lock: NonNullable<ToolFailure['lock']> | undefined;
-  /** After so many things an apply breaks off. */
+  /** An apply fails after this many resources. */
   breaksAfter: number | undefined;
-  /** The thing at which it does so is there all the same, and is not what it should be. */
+  /** The failing resource is left partly created. */
   halfMakes: boolean;
-  /** In the place of the tool, where it answers. */
+  /** Overrides the tool's outcome unless it returns undefined. */
   instead: ((work: ToolWork) => ToolOutcome | 'dies' | 'works' | undefined) | undefined;
-  /** Addresses that an apply reports to have done otherwise. */
+  /** Addresses that an apply reports as differing from the plan. */
   differs: readonly string[];
-  /** What the tool would say. */
+  /** The tool output. */
   words: string;
   state(key?: string): FakeState;
-  /** What each job was to do. */
+  /** The command of each job. */
   jobs(): string[];
 }
 
@@ -62,7 +62,6 @@ export function fakeStacks(bucket: Pick<MemoryObjects, 'bodies'>, runner: Memory
   return self;
 }
 
-/** How a tool says that it failed. */
 export const toolFailed = (cause: ToolFailure['cause'], more: Partial<ToolFailure> = {}): ToolFailure => ({
   did: 'failed',
   cause,

@@ -1,43 +1,40 @@
-/** One fault at a time, at every call that a story's functions make on their ports. */
+/** Injects one fault at a time at every port call of a scenario. */
 import { describe, expect, test } from 'vitest';
 import { canonical } from '../../simulation/model/canonical.ts';
 import { disagreements } from './agreement.ts';
 import type { Fate } from './mortal.ts';
 import { openWorkbench, type Workbench, type WorkbenchParts } from './workbench.ts';
 
-/** Only a provider's answer, lost while its line ran, may fail a run: a death or a store's silence costs time and nothing else. */
+/** Only a lost provider request or response may fail a run. Other faults must only cost time. */
 export const mayFail = (bench: Workbench): boolean => /^(lost|unsent) provider/.test(bench.fates.met() ?? '');
 
-/** Quiet, and if something still stands, the schedule's step a few times: what a deployed stack does within the hour. */
+/** Drains the queues and sweeps as needed, as an installation would within an hour. */
 export async function rest(bench: Workbench): Promise<void> {
   await bench.quiet();
   for (let times = 0; times < 4 && disagreements(bench).length > 0; times += 1) await bench.sweep();
-  // A delete whose answer was lost has happened and is not yet known: the next run sees it.
+  // A delete with a lost response stays in the ledger until the next run.
   expect(disagreements(bench).filter((one) => !(mayFail(bench) && one.endsWith('in the ledger and not at the provider')))).toEqual([]);
 }
 
-/** `SWEEP_ONLY=fate:call:words of a story` tries one fault, and prints what happened. */
+/** `SWEEP_ONLY=<fault>:<call>:<part of a scenario name>` runs one fault and prints its trace. */
 const only = process.env['SWEEP_ONLY']?.split(':');
 
 const changes = (name: string): boolean => /write|put|control|lines|send|start|succeed/.test(name);
 
-/** A story of several hundred calls, as often; on a machine that has other work. */
+/** Allows for hundreds of repetitions on a busy machine. */
 const slowest = 600_000;
 
-/**
- * A part of a story, from rest to rest. It is given what the part before it returned, the id of a run where one goes on; one that
- * returns no text ends the story.
- */
+/** One step of a scenario, from idle to idle. It receives the previous step's result, usually a run id. Returning a non-string ends the scenario. */
 export type Part = (bench: Workbench, run: string) => Promise<unknown>;
 
-/** A story, and what stands before it begins: that is told undisturbed. */
+/** Harness options and fault-free setup. */
 export interface SweepParts extends WorkbenchParts {
   /** `embedded` by default. */
   readonly stack?: 'embedded' | 'deployed';
   readonly first?: (bench: Workbench) => Promise<void>;
 }
 
-/** Where a part begins: what brings the world back there, how many calls lie before it, and what it is given. */
+/** The snapshot, call count and input at the start of a step. */
 interface Place {
   readonly back: () => void;
   readonly calls: number;
@@ -45,8 +42,8 @@ interface Place {
 }
 
 /**
- * Tells each story once undisturbed, and once more with each fate at each of its calls. A story in parts is taken up at the part in which
- * the fault falls, and left where a part ends as one has ended before that was judged as strictly: what follows has been seen.
+ * Runs each scenario without faults, then with each fault at each call. A multi-step scenario resumes from the affected step, and stops early
+ * when it reaches a state that was already checked.
  */
 export function sweepFaults(what: string, stories: Readonly<Record<string, Part | readonly Part[]>>, parts: SweepParts = {}): void {
   describe.each(Object.entries(stories))(`%s, ${what}`, async (name, story) => {
@@ -55,8 +52,7 @@ export function sweepFaults(what: string, stories: Readonly<Record<string, Part 
     test.each(['before', 'after', 'lost', 'unsent'] as const)('%s', { timeout: slowest }, async (fate: Fate) => {
       const broken: string[] = [];
       for (const [at, call] of told.calls.entries()) {
-        // Each of these equals one that is tried: after a call is before the next of the same life; what follows a read follows
-        // what was before the read; a read that was not sent is one that was not answered.
+        // Skip equivalent faults: a crash after a call equals one before the next, reads change nothing, and an unsent read equals a lost one.
         const [last, next] = [told.calls[at - 1], told.calls[at + 1]];
         if (fate === 'after' && next?.life === call.life) continue;
         if (fate === 'before' && last?.life === call.life && !changes(last.name)) continue;
@@ -71,7 +67,7 @@ export function sweepFaults(what: string, stories: Readonly<Record<string, Part 
 
 interface ToldStory {
   readonly calls: readonly { readonly name: string; readonly life: number }[];
-  /** Once more, with this fate at that call. @throws Error that names the call, where the story does not end as it should. */
+  /** Reruns with one fault. @throws Error naming the call if the scenario fails. */
   tell(at: number, fate: Fate): Promise<void>;
 }
 
@@ -84,7 +80,7 @@ async function tellOnce(story: readonly Part[], { first, stack = 'embedded', ...
   let bench = await begun();
   const skipped = bench.fates.calls.length;
   const places: Place[] = [{ back: bench.keep(), calls: 0, run: '' }];
-  /** By part, the ends of it that have been gone on from. */
+  /** The end states already explored, per step. */
   const seen = story.map(() => new Set<string>());
   for (const [number, part] of story.entries()) {
     const run = await part(bench, places[number]?.run ?? '');
@@ -95,7 +91,7 @@ async function tellOnce(story: readonly Part[], { first, stack = 'embedded', ...
   }
   const calls = bench.fates.calls.slice(skipped);
 
-  /** Whether everything that can follow has been seen: from here, judged no less strictly. */
+  /** Whether this state was already checked at least as strictly. */
   function isSeen(number: number): boolean {
     const ends = seen[number] as Set<string>;
     if (ends.has(endOf(bench, false)) || ends.has(endOf(bench, mayFail(bench)))) return true;
@@ -108,7 +104,7 @@ async function tellOnce(story: readonly Part[], { first, stack = 'embedded', ...
     async tell(at, fate) {
       const from = places.findLastIndex((place) => place.calls <= at);
       const place = places[from] as Place;
-      // A story in one part may leave behind what is not kept: it gets a world of its own.
+      // A single-step scenario may change state that snapshots do not cover, so it gets a new harness.
       if (story.length === 1) bench = await begun();
       else place.back();
       bench.fates.plan(at - place.calls, fate);
@@ -126,7 +122,7 @@ async function tellOnce(story: readonly Part[], { first, stack = 'embedded', ...
   };
 }
 
-/** What a later part can tell an end by: the world, what was sent to the provider until then, which functions gave up. Slack is not brought back. */
+/** Identifies a step's end by its state, provider writes and failed functions. Slack is not covered. */
 function endOf(bench: Workbench, lenient: boolean): string {
   if (bench.slack.calls.length > 0) throw new Error('a story in parts posts no card');
   const died = bench.logged.filter(({ message }) => / died$/.test(message)).length;

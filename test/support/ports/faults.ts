@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { ResponseLost } from '../../../shared/ports/table.ts';
 
-/** What became of a write whose answer was lost: it took effect, it never will, or it lands when the test says so. */
+/** Whether a write with a lost response took effect, never will, or lands on `landLate`. */
 export type Effect = 'done' | 'never' | 'late';
 
 type Fault<C> = { readonly match: (call: C) => boolean; times: number } & (
@@ -12,22 +12,18 @@ type Fault<C> = { readonly match: (call: C) => boolean; times: number } & (
 
 /** Faults a test plants in an in-memory store. Each fires for the first `times` calls that match, 1 by default. */
 export interface Faults<C> {
-  /** The call throws what this store throws without an answer. Reads have no effect to lose: for them it is a plain time-out. */
+  /** The call throws the store's timeout error. */
   loseAnswer(match: (call: C) => boolean, effect?: Effect, times?: number): void;
   /** The call throws `error` and has no effect. */
   fail(match: (call: C) => boolean, error: Error, times?: number): void;
   /** Runs `action` to its end right before the call takes effect: for interleaving two workers. */
   before(match: (call: C) => boolean, action: () => unknown, times?: number): void;
-  /** Lets every write whose effect was `late` arrive now, in order; conditions are judged as of now. */
+  /** Applies all `late` writes in order, evaluating their conditions now. */
   landLate(): void;
   clear(): void;
 }
 
-/**
- * Faults and the gate every call of a store goes through.
- *
- * @param lost what the store throws when it has no answer.
- */
+/** Creates a store's faults and the wrapper for its calls. @param lost creates the store's timeout error. */
 export function createFaults<C>(lost: () => Error = () => new ResponseLost('the test lost this answer')): {
   readonly faults: Faults<C>;
   through<T>(call: C, effect: () => T): Promise<T>;
@@ -70,5 +66,5 @@ export function createFaults<C>(lost: () => Error = () => new ResponseLost('the 
   return { faults, through };
 }
 
-/** Bucket and queues try again by themselves; what they throw in the end leaves open whether the call took effect. */
+/** What the bucket and queues throw after their own retries. The call may have taken effect. */
 export const unanswered = (): Error => new LockkeeperError({ code: 'STORE_UNREACHABLE', message: 'the test lost this answer' });

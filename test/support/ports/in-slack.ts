@@ -1,4 +1,4 @@
-/** A team in Slack, on the workbench: a policy that puts questions there, and the clicks of its people. */
+/** Helpers for approving in Slack. */
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
 import { type Press, type Pressed, pressed, signed } from '../../../infra/simulator/slack/press.ts';
@@ -10,7 +10,7 @@ import type { Workbench } from './workbench.ts';
 export const signingSecret = 'the signing secret of the fake workspace';
 export const channel = 'C0RELEASES';
 
-/** Everybody who may decide in production, and how it is asked. */
+/** Commits a policy with Slack approvers for production. */
 export function askInSlack(bench: Workbench, production: object = {}): void {
   const approvers = [
     { github: 'robin', slack: 'U0000ROBIN' },
@@ -26,24 +26,24 @@ export function askInSlack(bench: Workbench, production: object = {}): void {
 export const eventOf = ({ headers, body }: { headers: Readonly<Record<string, string>>; body: string }): APIGatewayProxyEventV2 =>
   ({ headers, body, isBase64Encoded: false }) as unknown as APIGatewayProxyEventV2;
 
-/** The function that takes a click, on the bench's table and queue. */
+/** Calls the Slack interaction handler. */
 export async function take(bench: Workbench, request: { headers: Readonly<Record<string, string>>; body: string }): Promise<number | undefined> {
   const { table, queues, ids, log } = bench.world();
   return (await handleInteraction({ table, queues, ids, log, clock: bench.clock, signingSecret: async () => signingSecret }, eventOf(request))).statusCode;
 }
 
-/** Somebody presses a button of the newest card that has one; what comes of it is not waited for. */
+/** Clicks a button on the newest card without draining the queues. */
 export async function press(bench: Workbench, press: Press): Promise<number | undefined> {
   return take(bench, signed(pressed(bench.slack.state, press), signingSecret, bench.clock.now()));
 }
 
-/** Presses, and lets everything come to rest. */
+/** Clicks a button and drains the queues. */
 export async function presses(bench: Workbench, user: string, button: Press['button'] = 'Approve'): Promise<void> {
   await press(bench, { user, button });
   await bench.quiet();
 }
 
-/** Whose question a pressed button answers, and how: what the button carries, whatever is asked by now. */
+/** The approval request and verdict encoded in a button. */
 export function answerIn({ actions: [action] }: Pressed): { readonly run: string; readonly q: number; readonly digest: string; readonly verdict: Verdict } {
   const { run, q, digest } = JSON.parse(String(action?.['value'])) as { run: string; q: number; digest: string };
   return { run, q, digest, verdict: action?.['action_id'] === buttonIds.approve ? 'approve' : 'reject' };
@@ -51,5 +51,4 @@ export function answerIn({ actions: [action] }: Pressed): { readonly run: string
 
 type Verdict = Decision['verdict'];
 
-/** What was last shown to one person alone. */
 export const toldTo = (bench: Workbench, user: string): string | undefined => bench.slack.state.whispers.findLast((whisper) => whisper.user === user)?.text;

@@ -1,7 +1,7 @@
 import type { Condition } from '../../../shared/ports/condition.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 
-/** Whether a condition holds for the item that is there (undefined: none), judged as DynamoDB judges its expression. */
+/** Evaluates a condition as DynamoDB does. */
 export function judge(condition: Condition, item: Item | undefined): boolean {
   switch (condition.is) {
     case 'always':
@@ -27,7 +27,7 @@ export function judge(condition: Condition, item: Item | undefined): boolean {
   }
 }
 
-/** Numbers below numbers, texts below texts; of different types nothing holds, as in DynamoDB. */
+/** As in DynamoDB, comparing different types is false. */
 const isBelow = (value: unknown, bound: number | string): boolean =>
   (typeof value === 'number' && typeof bound === 'number' && value < bound) || (typeof value === 'string' && typeof bound === 'string' && value < bound);
 

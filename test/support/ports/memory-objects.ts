@@ -11,10 +11,10 @@ export interface MemoryObjects {
   keys(): string[];
   /** Bodies of one key, oldest first. */
   bodies(key: string): string[];
-  /** Puts whatever the test says, past every precondition: for corrupt objects. */
+  /** Stores a body without preconditions, to simulate corruption. */
   plant(key: string, body: string): void;
   readonly calls: ObjectsCall[];
-  /** What brings the bucket back as it is now, as often as it is called. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
   readonly faults: Faults<ObjectsCall>;
 }

@@ -4,7 +4,7 @@ import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Queues } from '../../../shared/ports/queue.ts';
 import { createFaults, type Faults, unanswered } from './faults.ts';
 
-/** A message that lies in a queue, visible from `at` on. */
+/** A queued message, visible from `at`. */
 export type Queued = { readonly at: number } & (
   | { readonly queue: 'control'; readonly message: ControlMessage }
   | { readonly queue: 'lines'; readonly message: LineMessage }
@@ -14,17 +14,17 @@ export interface MemoryQueues {
   readonly queues: Queues;
   /** Everything ever sent, in order. */
   readonly sent: Queued[];
-  /** What has not been taken, in order of sending. */
+  /** Messages still queued, in send order. */
   waiting(): readonly Queued[];
-  /** Takes the first message whose time has come, of one queue or of either. */
+  /** Takes the first due message. */
   take(queue?: Queued['queue']): Queued | undefined;
-  /** Takes the nth of those whose time has come: for other orders of delivery. */
+  /** Takes the nth due message. */
   takeAt(index: number): Queued | undefined;
-  /** Puts a message (again) into its queue, visible after `seconds`: a duplicate, or one handed back. */
+  /** Queues a message, visible after `seconds`. */
   deliver(message: Queued, seconds?: number): void;
   /** When the next message becomes visible, epoch ms, in one queue or in either; undefined when there is none. */
   nextAt(queue?: Queued['queue']): number | undefined;
-  /** What brings the queues back as they are now, as often as it is called. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
   /** Faults see one call per request, not per message. */
   readonly faults: Faults<{ readonly queue: Queued['queue'] }>;

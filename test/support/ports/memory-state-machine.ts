@@ -2,7 +2,7 @@ import type { StateMachine } from '../../../shared/ports/state-machine.ts';
 
 type Step = 'ask' | 'guard' | 'replan';
 
-/** What a state of the machine sends: a control message, with a task token unless its question ran out. */
+/** Sends a state's control message. It has a task token unless the approval request expired. */
 export type SendState = (message: {
   readonly step: Step | 'expired';
   readonly run: string;
@@ -16,17 +16,17 @@ export interface MemoryStateMachine {
   readonly machine: StateMachine;
   /** Executions that have not ended, by name, and the state each waits in. */
   readonly open: ReadonlyMap<string, string>;
-  /** The tokens that states wait with, and until when, epoch ms. */
+  /** Pending task tokens and their expiry, epoch ms. */
   waiting(): readonly { readonly token: string; readonly name: string; readonly until: number }[];
   /** Every name ever started, in order. */
   readonly started: readonly string[];
-  /** Lets every time-out happen that is due by now: a question tells the controller, guard and replan end their execution. */
+  /** Fires due timeouts. An approval timeout notifies the controller; the others end the execution. */
   expire(): void;
-  /** Ends every execution, as whoever aborts them; their names stay used. */
+  /** Aborts all executions. Their names stay used. */
   forget(): void;
-  /** What brings the executions back as they are now, as often as it is called. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
-  /** Forgets what runs, as a process does that ends; names may be used again. */
+  /** Simulates an emulator restart, which loses executions and frees their names. */
   restart(): void;
 }
 
@@ -49,7 +49,7 @@ export function memoryStateMachine(send: SendState, now: () => number): MemorySt
   const started: string[] = [];
   let count = 0;
 
-  /** Where an input or an answer leads. What leads nowhere ends the execution, as a failed one ends. */
+  /** Enters the next state. An unknown state ends the execution. */
   function enter(name: string, about: Pick<Waiting, 'run' | 'group'>, to: unknown, input: Readonly<Record<string, unknown>>): void {
     open.delete(name);
     const seconds = to === 'ask' ? input['expiresSeconds'] : day;

@@ -5,7 +5,7 @@ import { memoryTable, written } from './memory-table.ts';
 
 const key = { pk: 'P', sk: 'S' };
 
-test('an answer lost after the effect leaves the effect, once', async () => {
+test('a response lost after the write leaves it applied once', async () => {
   const memory = memoryTable();
   memory.faults.loseAnswer(written('P'));
   await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
@@ -13,7 +13,7 @@ test('an answer lost after the effect leaves the effect, once', async () => {
   expect(await memory.table.write(key, { set: { a: 2 } }, present)).toEqual({ applied: true, before: { ...key, a: 1 } });
 });
 
-test('an answer lost before the effect leaves nothing', async () => {
+test('a lost request changes nothing', async () => {
   const memory = memoryTable();
   memory.faults.loseAnswer(written(), 'never');
   await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
@@ -21,7 +21,7 @@ test('an answer lost before the effect leaves nothing', async () => {
   expect(memory.writes).toEqual([]);
 });
 
-test('a late write is judged when it lands', async () => {
+test('the condition of a late write is evaluated when it lands', async () => {
   const memory = memoryTable();
   memory.faults.loseAnswer(written(), 'late');
   await expect(memory.table.write(key, { put: { from: 'late' } }, absent)).rejects.toBeInstanceOf(ResponseLost);

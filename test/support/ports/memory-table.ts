@@ -31,9 +31,9 @@ export interface MemoryTable {
   readonly writes: (WriteCall & { readonly applied: boolean })[];
   /** How many items all reads together have returned. */
   itemsRead(): number;
-  /** The items themselves, in no order: for whoever looks at very many states and changes nothing. */
+  /** The items without copying or sorting. Callers must not mutate them. */
   each(): readonly Item[];
-  /** What brings items and counts back as they are now, as often as it is called. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
   readonly faults: Faults<TableCall>;
 }
@@ -44,7 +44,7 @@ export const written =
   (call: TableCall): boolean =>
     call.op === 'write' && call.key.pk.startsWith(pk) && call.key.sk.startsWith(sk);
 
-/** The table of design section 4 in memory: the same conditions, sets and indexes, and faults on demand. */
+/** An in-memory table with DynamoDB's conditions, sets and indexes, plus fault injection. */
 export function memoryTable(): MemoryTable {
   const stored = storedItems();
   const calls: TableCall[] = [];

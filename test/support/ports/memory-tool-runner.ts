@@ -1,7 +1,4 @@
-/**
- * Where tools run, in memory: each process says hello, waits for its work, runs what the test gives it as the tool, and answers. A process takes
- * one step whenever its state is asked for, or when the test says so; between two steps anything may happen.
- */
+/** An in-memory tool runner. Each process follows the mailbox protocol, advancing one step per state poll or `step` call. */
 
 import { type JobMailbox, openJobMailbox } from '../../../shared/iac/jobs/job-mailbox.ts';
 import type { ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
@@ -9,7 +6,7 @@ import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Objects } from '../../../shared/ports/objects.ts';
 import type { ToolJobRequest, ToolJobState, ToolPurpose, ToolRunner } from '../../../shared/ports/tool-runner.ts';
 
-/** One run of the tool. `dies`: the process is gone without a word; `works`: asked again at its next step. */
+/** `dies`: the process crashes. `works`: the tool is called again at the next step. */
 export type FakeTool = (work: ToolWork, at: { readonly job: string; readonly token: string; readonly step: number }) => ToolEnd | Promise<ToolEnd>;
 type ToolEnd = ToolOutcome | 'dies' | 'works';
 
@@ -23,7 +20,7 @@ export interface ToolProcess {
 
 export interface MemoryToolRunner {
   readonly tools: ToolRunner;
-  /** What stands in the place of the tool; by default it has applied or planned without any change. */
+  /** Default: succeeds without changes. */
   tool: FakeTool;
   /** Tools that have begun, in order. */
   readonly began: { readonly job: string; readonly token: string; readonly work: ToolWork }[];
@@ -32,17 +29,17 @@ export interface MemoryToolRunner {
   processes(): readonly ToolProcess[];
   /** Every process takes a step. */
   step(): Promise<void>;
-  /** Asking for a state lets no process go on: the test steps by itself. */
+  /** Polling does not advance processes. */
   holds: boolean;
   /** A second start of a token makes a second process, as CodeBuild does after five minutes. */
   forgets: boolean;
-  /** Processes are not ended when their time is up: nothing but a stop ends them. */
+  /** Processes never time out. */
   timeless: boolean;
-  /** No tool hears that it is to end: only a stop ends it. */
+  /** Tools ignore cancel requests and must be stopped. */
   deaf: boolean;
   /** Stopping takes effect at the second step after it. */
   lingers: boolean;
-  /** What brings it back as it is now, as often as it is called. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
 }
 

@@ -1,35 +1,34 @@
-/** Thrown by every port of a function that has died: nothing it still does has an effect. */
+/** Thrown by every port of a crashed invocation. */
 export class Died extends Error {
   override readonly name = 'Died';
 }
 
 /**
- * What befalls one call of a port. `before` and `after` its effect the function dies; `lost` and `unsent` leave it alive without an answer;
- * `frozen`: it stands still before the call, and goes on when it is thawed. A write to a provider has left by then and freezes nothing: the
- * call after it does.
+ * `before`, `after`: crash before or after the call's effect. `lost`, `unsent`: lose the response or the request. `frozen`: stall before the
+ * call until `thaw`. A provider write counts as already sent, so the next call stalls instead.
  */
 export type Fate = 'before' | 'after' | 'lost' | 'unsent' | 'frozen';
 
-/** Counts every call that functions make on their ports, and lets one of them meet its fate. */
+/** Counts port calls and injects a fault into one of them. */
 export interface Fates {
-  /** Every call so far, by port and method, and the number of the life that made it. */
+  /** Every call as `port.method`, with its invocation number. */
   readonly calls: { readonly name: string; readonly life: number }[];
-  /** The nth call from now on (0: the next), of those that `of` means by `port.method`, or of all. */
+  /** Schedules a fault for the nth next call (zero-based) that matches `of`. */
   plan(nth: number, fate: Fate, of?: (name: string) => boolean): void;
-  /** Forgets the calls after the first so many, and what is planned. */
+  /** Truncates `calls` and cancels the scheduled fault. */
   forget(count: number): void;
-  /** Whether the planned fate has been met. */
+  /** Describes the injected fault once it has fired. */
   met(): string | undefined;
-  /** Lets every function go on that stands still. */
+  /** Resumes all stalled functions. */
   thaw(): void;
-  /** Resolves when the next function stands still. */
+  /** Resolves when the next function stalls. */
   frozen(): Promise<void>;
   /** One function invocation: wraps its ports. */
   life(): Life;
 }
 
 export interface Life {
-  /** A port whose calls are counted. `lost` makes the error a caller sees without an answer; undefined: such a call is not lost. */
+  /** Wraps a port. `lost` creates the error for a lost response, or returns undefined if the method cannot lose one. */
   wrap<P extends object>(name: string, port: P, lost: (method: string) => Error | undefined): P;
 }
 
@@ -41,13 +40,11 @@ export function fates(): Fates {
   const standing: (() => void)[] = [];
   const watching: (() => void)[] = [];
 
-  /** Tells whoever waits for it, and resolves when the function is thawed. */
   function standStill(): Promise<void> {
     for (const seen of watching.splice(0)) seen();
     return new Promise((resolve) => void standing.push(resolve));
   }
 
-  /** What is planned for this call, which is then used up. */
   function fateOf(name: string, about: unknown): Fate | undefined {
     if (!planned?.of(name) || planned.left-- > 0) return undefined;
     const { fate } = planned;

@@ -2,7 +2,7 @@ import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../shared/model/ledger/identity.ts';
 import type { Workbench } from './workbench.ts';
 
-/** The scope and line whose claim on a thing stands over an entry of theirs, as `scope line`: its owners. */
+/** The owners that have both the claim and an entry, as `scope line`. */
 export function ownersOf(bench: Workbench, name: string): string[] {
   const items = bench.memory.items();
   const entries = items.filter((item) => item.sk.startsWith('LEDGER#')).flatMap((item) => (item['entries'] as Entry[]).map((entry) => ({ item, entry })));
@@ -14,9 +14,8 @@ export function ownersOf(bench: Workbench, name: string): string[] {
 }
 
 /**
- * Looks after every write to the table: each of these things has exactly one owner, whatever falls when (R1.97). Returns what ends the watch.
- *
- * @param wrong told of what is broken; by default it is thrown.
+ * Checks after every table write that each resource has exactly one owner. Returns a function that stops checking.
+ * @param wrong receives violations. Default: throws.
  */
 export function watchOwners(bench: Workbench, names: readonly string[], wrong: (sentence: string) => void = thrown): () => void {
   const { write } = bench.memory.table;

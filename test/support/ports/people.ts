@@ -1,4 +1,4 @@
-/** People who decide, on the workbench: a policy, the principals it maps, and their answers. */
+/** Helpers for approvers and their decisions. */
 
 import type { Decision, Person } from '../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -6,16 +6,14 @@ import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
 import { commitOf, type Workbench } from './workbench.ts';
 
-/** The IAM user of somebody. */
 export const principalOf = (login: string): string => `arn:aws:iam::123456789012:user/${login}`;
 
-/** A GitHub user who answers through a deployed stack. */
+/** A GitHub user authenticated through AWS. */
 export const throughAws = (login: string, principal = principalOf(login)): Person => ({ name: login, through: 'aws', principal });
 
-/** Whoever sits at the machine of an embedded stack. */
 export const atMachine: Person = { name: 'kim', through: 'machine' };
 
-/** Puts a policy on the default branch: these people are known; `production` lists those given, or nobody, and asks for as many as `required`. */
+/** Commits a policy that maps `logins` to IAM users and sets the production approvers. */
 export function knowPeople(bench: Workbench, logins: readonly string[], production?: readonly string[], required = 1): void {
   const listed = (names: readonly string[]) => names.map((github) => ({ github, aws: principalOf(github) }));
   const environments = { staging: { approvers: listed(logins) }, ...(production ? { production: { approvers: listed(production), required } } : {}) };
@@ -24,14 +22,13 @@ export function knowPeople(bench: Workbench, logins: readonly string[], producti
 
 let written = 0;
 
-/** Puts a policy file on the default branch, whatever it says. */
+/** Commits a policy file to the default branch. */
 export function putPolicy(bench: Workbench, text: string): void {
   const tip = commitOf(`policy ${++written}`);
   bench.code.commit(tip, policyPath, text);
   bench.code.tips.set('main', tip);
 }
 
-/** A run in production, planned and parked at its question. */
 export async function askedRun(bench: Workbench, changes: readonly object[], commit = 'one', more: object = {}): Promise<Run> {
   bench.pull(7, commit, changes);
   const id = await bench.command({ commit, environment: 'production', scope: 'main', ...more });
@@ -39,18 +36,18 @@ export async function askedRun(bench: Workbench, changes: readonly object[], com
   return bench.run(id);
 }
 
-/** Writes an answer and tells nobody. */
+/** Records a decision without waking the run. */
 export async function writeAnswer(bench: Workbench, run: Run, verdict: Decision['verdict'], person: Person = atMachine): Promise<void> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
   const at = new Date(bench.clock.now()).toISOString();
-  // A person's own hand: no function that could die.
+  // Bypass fault injection.
   const writer = { table: bench.memory.table, ids: bench.world().ids };
   await recordDecision(writer, { q, digest, run: run.id }, { verdict, person, at });
 }
 
 export const wake = (bench: Workbench, run: Run): Promise<void> => bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 
-/** Answers, wakes the run, and lets everything come to rest. */
+/** Records a decision, wakes the run and drains the queues. */
 export async function answer(bench: Workbench, run: Run, verdict: Decision['verdict'] = 'approve', person: Person = atMachine): Promise<Run> {
   await writeAnswer(bench, run, verdict, person);
   await wake(bench, run);

@@ -1,4 +1,4 @@
-/** Stacks of Pulumi on the workbench: the tool job's own driver runs them, and the Pulumi that is none is called as a function. */
+/** The harness with the real Pulumi driver calling the fake Pulumi in process. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,9 +21,9 @@ export interface PulumiBench {
   program(commit: string, line: string, written: object): void;
   mischief(more: Mischief): void;
   edit(name: string, outputs: Properties | undefined): void;
-  /** What policy has to put into the tool's environment. */
+  /** Variables that the policy must pass to the tool. */
   readonly environment: { readonly PULUMI_BACKEND_URL: string };
-  /** The calls of Pulumi so far, as they are typed. */
+  /** The Pulumi command lines so far. */
   readonly calls: string[];
 }
 

@@ -1,4 +1,4 @@
-/** The workbench with a repository whose environment `preview` is scanned for drift, without a dashboard, and a release of two lines in it. */
+/** A policy that scans `preview` for drift, without a dashboard. */
 
 import type { Run } from '../../../shared/model/run/run.ts';
 import { queueDueScans } from '../../../shared/store/scans/queue-due-scans.ts';
@@ -13,11 +13,11 @@ export const scanned = {
 export const hour = 3_600_000;
 export const quarter = 900_000;
 
-/** `lockkeeper.yaml` as it lies in a commit. */
+/** Commits `lockkeeper.yaml`. */
 export const policyAt = (bench: Workbench, commit: string, policy: object = scanned): void =>
   bench.code.commit(commitOf(commit), 'lockkeeper.yaml', JSON.stringify(policy));
 
-/** Pushes a commit with the policy, and has its run done. */
+/** Pushes a commit with the policy and completes its run. */
 export async function released(bench: Workbench, commit = 'c1', policy: object = scanned, value = 'one'): Promise<void> {
   bench.code.history.push(commitOf(commit));
   policyAt(bench, commit, policy);
@@ -28,7 +28,7 @@ export async function released(bench: Workbench, commit = 'c1', policy: object =
   await bench.quiet();
 }
 
-/** The schedule fires, at a time that it was to, and is heard of no more when it dies. */
+/** Fires the schedule for time `at`, ignoring a crash. */
 export async function fire(bench: Workbench, at = bench.clock.now()): Promise<void> {
   await queueDueScans(bench.world(), at).catch(() => undefined);
   await bench.quiet();
@@ -40,11 +40,11 @@ export const scans = (bench: Workbench): Run[] =>
     a.startedAt < b.startedAt ? -1 : 1,
   );
 
-/** What is kept of a kind of item, by the end of its sort key. */
+/** Items whose sort key has this prefix. */
 export const itemsOf = (bench: Workbench, sk: string) => bench.memory.items().filter((item) => item.sk.startsWith(sk));
 
 export const scanItem = (bench: Workbench) => bench.memory.peek(`ENV#${repository.id}#preview`, 'SCAN');
 
-/** How often new drift was announced, by the id of the announcement. */
+/** Ids of the published drift events. */
 export const announced = (bench: Workbench): unknown[] =>
   bench.logged.filter(({ level, message }) => level === 'bus' && message === 'drift.found').map(({ fields }) => fields?.['id']);

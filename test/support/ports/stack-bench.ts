@@ -1,4 +1,4 @@
-/** Stacks on the workbench, run by a tool in memory. */
+/** The harness with the in-memory infrastructure tool. */
 import { root } from '../../../shared/adapters/terraform/root.ts';
 import type { OpRegistry } from '../../../shared/model/op/op.ts';
 import { exampleRegistry } from './example-op.ts';
@@ -6,12 +6,11 @@ import { type FakeStacks, fakeStacks } from './fake-stacks.ts';
 import { putPolicy } from './people.ts';
 import { openWorkbench, type Workbench, type WorkbenchParts } from './workbench.ts';
 
-/** A workbench whose runs have stacks. */
 export interface StackBench extends FakeStacks {
   readonly bench: Workbench;
 }
 
-/** The ops of the bench, with `terraform.root`. */
+/** The example ops plus `terraform.root`. */
 export const withRoot: OpRegistry = {
   find: (adapter, op) => (adapter === 'terraform' ? (op === 'root' ? root : undefined) : exampleRegistry.find(adapter, op)),
   adapters: () => [...exampleRegistry.adapters(), 'terraform'],
@@ -35,7 +34,7 @@ export const stacksPolicy = (more: object = {}, production: object = {}) =>
 export const openStackBench = (parts: WorkbenchParts = {}, stack: 'embedded' | 'deployed' = 'embedded'): StackBench =>
   stacksOn(openWorkbench(stack, { registry: withRoot, ...parts }));
 
-/** Lets a bench that knows {@link withRoot} run tools. */
+/** Enables tools on a harness that uses {@link withRoot}. */
 export function stacksOn(bench: Workbench): StackBench {
   putPolicy(bench, stacksPolicy());
   return Object.assign(fakeStacks(bench.bucket, bench.runner), { bench });

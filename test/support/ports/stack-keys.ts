@@ -1,6 +1,6 @@
 import { encryptionKey, fingerprintKey } from '../../../shared/secrets/keys.ts';
 
-/** The two keys of every stack in memory, with nonces that are counted from here on: one story gives the same ones each time. */
+/** Test keys with their own nonce counter, for deterministic ciphertext. */
 export function countedKeys() {
   let nonces = 0;
   return {
@@ -9,5 +9,5 @@ export function countedKeys() {
   };
 }
 
-/** The same keys, with nonces that a run of the tests gives in order. */
+/** Test keys with a nonce counter shared by all tests. */
 export const stackKeys = countedKeys();

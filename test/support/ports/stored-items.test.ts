@@ -12,14 +12,14 @@ test('items of a partition come in the order of their sort keys by bytes, whatev
   expect(keysOf(filled('b', '\u{1f600}', 'a', '\uffee', 'a#1').startingWith('p', ''))).toEqual(['a', 'a#1', 'b', '\uffee', '\u{1f600}']);
 });
 
-test('a prefix takes what starts so and nothing beside it, up to the limit', () => {
+test('a query respects its prefix and limit', () => {
   const stored = filled('LINE#a', 'OPEN#1', 'OPEN#2', 'OPEN', 'OPENER');
   expect(keysOf(stored.startingWith('p', 'OPEN#'))).toEqual(['OPEN#1', 'OPEN#2']);
   expect(keysOf(stored.startingWith('p', 'OPEN#', 1))).toEqual(['OPEN#1']);
   expect(stored.startingWith('other', '')).toEqual([]);
 });
 
-test('an item that is put again stands once, and one that is deleted stands nowhere', () => {
+test('a put replaces an item, and a delete removes it', () => {
   const stored = filled('a', 'b', 'a');
   stored.delete({ pk: 'p', sk: 'b' });
   stored.delete({ pk: 'p', sk: 'never' });
@@ -27,7 +27,7 @@ test('an item that is put again stands once, and one that is deleted stands nowh
   expect(stored.get({ pk: 'p', sk: 'b' })).toBeUndefined();
 });
 
-test('what was kept comes back as often as it is asked for, whatever was changed since, and whichever was kept later', () => {
+test('snapshots can be restored repeatedly and in any order', () => {
   const stored = filled('a', 'b');
   const back = stored.keep();
   stored.delete({ pk: 'p', sk: 'a' });

@@ -6,7 +6,7 @@ export function byBytes(a: string, b: string): number {
   for (let at = 0; at < length; at += 1) {
     const [one, other] = [a.charCodeAt(at), b.charCodeAt(at)];
     if (one === other) continue;
-    // The order of UTF-16 is that of UTF-8 as long as no half of a character takes part.
+    // UTF-16 and UTF-8 order agree except for surrogates.
     return one < firstHalf && other < firstHalf ? one - other : Buffer.compare(Buffer.from(a), Buffer.from(b));
   }
   return a.length - b.length;
@@ -14,18 +14,17 @@ export function byBytes(a: string, b: string): number {
 
 const firstHalf = 0xd800;
 
-/** Items by key, each partition in the order of its sort keys: a run of ten thousand lines asks one partition ten thousand times. */
+/** Keeps each partition sorted, because large runs query one partition thousands of times. */
 export interface StoredItems {
   get(key: Key): Item | undefined;
   set(key: Key, item: Item): void;
   delete(key: Key): void;
-  /** Those of a partition whose sort key starts so, in order. */
   startingWith(pk: string, prefix: string, limit?: number): Item[];
   /** Every item, by partition, then by sort key. */
   all(): Item[];
   /** Every item itself, in no order. */
   each(): Item[];
-  /** What brings all of it back as it is now, as often as it is called. Neither items nor what a kept state holds is ever changed in place. */
+  /** Takes a copy-on-write snapshot and returns a reusable restore function. */
   keep(): () => void;
 }
 
@@ -37,10 +36,10 @@ interface Partition {
 
 export function storedItems(): StoredItems {
   const partitions = new Map<string, Partition>();
-  /** Those that no kept state holds: what may be changed in place. */
+  /** Partitions that no snapshot shares. */
   const own = new Set<Partition>();
 
-  /** The partition to be changed, a copy of it where a kept state holds it. */
+  /** Returns a writable partition, copying it if a snapshot shares it. */
   function changed(pk: string): Partition {
     const held = partitions.get(pk);
     if (held && own.has(held)) return held;
@@ -83,7 +82,7 @@ export function storedItems(): StoredItems {
   };
 }
 
-/** Where in the order the first key stands that is not before this one. */
+/** The index of the first key that is not less than `key`. */
 function firstAt(order: readonly string[], key: string): number {
   let [low, high] = [0, order.length];
   while (low < high) {

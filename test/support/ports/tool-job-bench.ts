@@ -1,4 +1,4 @@
-/** One stack of one scope, and runs that want it: leases, ledger, mailboxes and the runner in memory; each delivery is one function. */
+/** Runs that compete for one stack, at the level of leases, ledger and mailboxes. */
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { advanceToolJob, type ToolJobProgress } from '../../../shared/iac/jobs/tool-job.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
@@ -47,15 +47,15 @@ export interface ToolJobBench {
   readonly bucket: MemoryObjects;
   readonly runner: MemoryToolRunner;
   readonly fate: Fates;
-  /** Whether two tools were ever at work at once, or one under the sealed lease of another run. */
+  /** Violations: overlapping tools, or a tool running under another run's fenced lease. */
   readonly broken: string[];
-  /** The run's control step: the lease, granted and sealed, and the ledger line. False: another run has it. */
+  /** Takes and fences the lease and creates the ledger line. False if another run holds the lease. */
   prepare(run: string): Promise<boolean>;
   /** One delivery of its line's message. */
   deliver(run: string, wanted?: Wanted): Promise<ToolJobProgress | 'lock lost'>;
-  /** Deliveries and time until there is an answer; what throws comes back. */
+  /** Delivers and retries until the job has an outcome. */
   toItsEnd(run: string, wanted?: Wanted): Promise<Exclude<ToolJobProgress, { later: number }> | 'lock lost'>;
-  /** Control steps and time until it has the lease. */
+  /** Retries until the run has the lease. */
   takeOver(run: string): Promise<void>;
   release(run: string): Promise<void>;
   ledger(): Promise<LedgerLine>;
@@ -73,7 +73,7 @@ export function openToolJobBench(): ToolJobBench {
   const ids = countingIds();
   const broken: string[] = [];
 
-  /** The world of one function. */
+  /** The ports of one invocation. */
   function world() {
     const life = fate.life();
     return {
@@ -87,7 +87,6 @@ export function openToolJobBench(): ToolJobBench {
     };
   }
 
-  /** Asked after every move: what may never be. */
   async function judge(): Promise<void> {
     const working = runner.processes().filter(({ at }) => at === 'working');
     if (working.length > 1) broken.push(`${working.map(({ job }) => job)} are at work at once`);
@@ -118,7 +117,7 @@ export function openToolJobBench(): ToolJobBench {
     return answer;
   }
 
-  /** What a queue does: what threw comes back after some seconds, or after those that it asked for. */
+  /** Turns an error into a retry delay, as a queue does. */
   async function comesBack<T>(work: () => Promise<T>): Promise<T | { later: number }> {
     const answer = await work().catch((error: unknown) => ({ later: (error as { seconds?: number }).seconds ?? 5 }));
     await judge();

@@ -1,4 +1,7 @@
-/** The whole domain on stores in memory: runs are started, messages delivered, clocks advanced by the test, in one process. */
+/**
+ * The in-memory harness: the whole domain in one process, with message delivery and the clock driven by the test. Scenarios and simulators
+ * configure it through {@link HarnessOptions}.
+ */
 import { createHash } from 'node:crypto';
 import type { InboundEvent } from '../../../events/inbound-event.ts';
 import { controlStep } from '../../../shared/dispatch/control-step.ts';
@@ -37,18 +40,18 @@ import { type Mail, putBack } from './redelivery.ts';
 import { stackKeys } from './stack-keys.ts';
 import { unansweredHost, wrappedHost } from './wrapped-host.ts';
 
-/** The ratios of the deployed stack, small enough to count in. */
+/** Production timing, scaled down. */
 export const benchTiming: Timing = { leaseTtl: 18_000, skew: 0, functionTimeout: 2_000, storeTimeout: 500, httpTimeout: 1_000 };
 
 export const repository: Repository = { id: '7101', owner: 'acme', name: 'storefront', defaultBranch: 'main' };
 export const planPath = 'release.plan.yaml';
-/** A commit's full name from a short one. */
+/** Derives a SHA from a short name. */
 export const commitOf = (name: string): string => createHash('sha1').update(name).digest('hex');
 /** The scope of a pull request in `preview`, or of a named scope. */
 export const scopeOf = (scope: string | number, environment = 'preview'): string =>
   scopeKey({ repository: repository.id, plan: 'main', environment, scope: typeof scope === 'number' ? `pr-${scope}` : scope });
 
-/** How messages are picked while the bench runs to quiet: the index of the next among `ready`. */
+/** Chooses the next message by its index among the `ready` due ones. */
 export type Picker = (ready: number) => number;
 
 export interface Workbench {
@@ -63,47 +66,47 @@ export interface Workbench {
   readonly code: FakeCodeHost;
   readonly slack: FakeSlack;
   readonly fates: Fates;
-  /** How many announcements the bus does not take, from now on. */
+  /** The number of upcoming events that the bus rejects. */
   readonly bus: { refuses: number };
-  /** Values by variable name: credentials and `env://` secrets; of another scheme by what follows it. */
+  /** Credentials and secrets, by reference without the scheme. */
   readonly secrets: Map<string, string>;
-  /** Everything logged, and every announcement. */
+  /** All log lines and published events. */
   readonly logged: { readonly level: string; readonly message: string; readonly fields?: Record<string, unknown> }[];
-  /** Writes to `logged`, without a world. */
+  /** Writes to `logged`. */
   readonly log: Log;
-  /** The world of one invocation. */
+  /** Creates the ports for one invocation. */
   world(timing?: Partial<Timing>): Ports;
 
-  /** Opens or moves a pull request at a commit with this plan (changes of its lines), without telling anybody. */
+  /** Opens or updates a pull request with these plan lines, without sending an event. */
   pull(
     number: number,
     commit: string,
     changes: readonly object[],
     more?: { readonly providers?: object; readonly environments?: readonly string[]; readonly rollback?: 'restore' },
   ): void;
-  /** Records and queues what a webhook would have. Returns the run it will start in `preview`. */
+  /** Queues a pull request event. Returns the id of its run in `preview`. */
   event(action: 'opened' | 'synchronize' | 'reopened' | 'closed', number: number, commit: string): Promise<string>;
-  /** Records and queues any happening. Returns the intake's id. */
+  /** Queues any inbound event and returns its id. */
   happens(happening: Happening): Promise<string>;
-  /** Moves the default branch to a commit, with this plan or without one, and says so. Returns the run it will start in `production`. */
+  /** Pushes to the default branch. Returns the id of its run in `production`. */
   push(commit: string, changes?: readonly object[]): Promise<string>;
   deployed(commit: string, state: 'success' | 'failure'): Promise<void>;
-  /** `pull`, `event` and `quiet` in one. Returns the run as it then stands. */
+  /** Updates a pull request, sends its event and drains the queues. */
   release(number: number, commit: string, changes: readonly object[], more?: { readonly providers?: object }): Promise<Run>;
   close(number: number, commit: string): Promise<Run>;
-  /** A person's run of a plan, from a terminal. */
+  /** Starts a run as the CLI does. */
   command(run: Partial<NewRun> & { readonly commit: string; readonly start?: string }): Promise<string>;
 
-  /** Delivers one message as the queue does: handed back on `Again`, hidden after a death, dead after too many. */
+  /** Delivers one message, with retries and dead-lettering as in SQS. */
   deliver(message: Queued): Promise<void>;
   /** Delivers until nothing is left, advancing the clock to each message's time. */
   quiet(pick?: Picker): Promise<void>;
-  /** The schedule's step after some minutes, then quiet. */
+  /** Advances the clock, sweeps and drains the queues. */
   sweep(minutes?: number): Promise<void>;
-  /** The schedule's step alone, now. */
+  /** Sweeps without advancing the clock or delivering. */
   sweepOnce(): Promise<void>;
 
-  /** What brings everything back as it is now, as often as it is called: for whoever goes many ways from one place. */
+  /** Takes a snapshot and returns a reusable restore function. */
   keep(): () => void;
 
   run(id: string): Promise<Run>;
@@ -113,16 +116,16 @@ export interface Workbench {
   report(id: string): Promise<RunReport>;
 }
 
-/** What the events of the bench say of where and who. */
+/** The default repository and sender of events. */
 export const mona = { repository, sender: { login: 'mona', type: 'User' } } as const;
 
-/** An intake without what the moment of recording adds. */
+/** An inbound event without the fields added when it is recorded. */
 export type Happening = HappeningOf<InboundEvent>;
 type HappeningOf<One> = One extends InboundEvent
   ? Omit<One, 'kind' | 'id' | 'source' | 'deliveryId' | 'receivedAt' | 'status' | 'since' | 'writeId' | 'ttl'>
   : never;
 
-/** More deliveries than any test needs: a bench that does not come to rest fails instead of hanging. */
+/** Turns a livelock into a failure. */
 const mostDeliveries = 20_000;
 
 const nameOf = (reference: SecretReference): string => {
@@ -135,27 +138,25 @@ export const storeLost = (method: string): Error =>
 
 const unansweredChat = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
 
-/** What stands in the place of the example op, its provider, or the state machine in memory. */
 export interface WorkbenchParts {
-  /** Starts every id it makes: for a second bench that goes on where a first one stopped. */
+  /** Avoids id collisions when continuing from another harness's state. */
   readonly idPrefix?: string;
-  /** In the place of {@link benchTiming}, for all that the bench delivers. */
+  /** Overrides {@link testTiming}. */
   readonly timing?: Partial<Timing>;
   /** How far the clock of the next function is off, ms. */
   readonly skewed?: () => number;
   readonly registry?: OpRegistry;
   readonly provider?: ProviderHttp;
-  /** Ids of the things that the example provider makes, by their count. */
+  /** Generates the example provider's resource ids. */
   readonly thingId?: (count: number) => string;
-  /** Made with what takes the messages that its states send. */
+  /** Replaces the in-memory state machine. */
   readonly machine?: (send: SendState) => StateMachine;
-  /** In the place of keys whose nonces are counted over all benches. */
   readonly keys?: Ports['keys'];
   /** Without them no role can be assumed. */
   readonly roles?: Ports['roles'];
-  /** What the runs work on is made up. */
+  /** Marks runs as simulated, like `--sim`. */
   readonly simulated?: true;
-  /** What every call of every port goes through, GitHub's, secrets' and the bus's too, in the place of fates that befall most of them. */
+  /** A custom injector. Unlike the default, it also wraps the code host, secrets and the bus. */
   readonly fates?: Fates;
   readonly clock?: ManualClock;
   /** Replaces some ports of each invocation. */
@@ -244,7 +245,7 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
     return parts.overridePorts ? { ...defaults, ...parts.overridePorts(defaults, life) } : defaults;
   }
 
-  /** A schedule that fails comes again; it promises nothing to whoever started it. */
+  /** A failed sweep is only logged, since the next one replaces it. */
   const sweepOnce = async (): Promise<void> => {
     states.expire();
     await sweep(world()).catch((error: unknown) => log('thrown')(String(error)));
@@ -261,7 +262,7 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
     try {
       await handle(message, message.dead === true);
     } catch (error) {
-      clock.advance(1); // a message that is handed back at once still takes its time
+      clock.advance(1); // Even an immediate retry takes time.
       const seconds = error instanceof RetryLater ? error.seconds : (6 * benchTiming.functionTimeout) / 1000;
       if (!(error instanceof RetryLater))
         log('thrown')(error instanceof Error ? `${error.name}: ${error.message}` : String(error), { message: message.message });
@@ -280,7 +281,6 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
     }
   }
 
-  /** Records what a webhook would have, and queues it. Returns the intake's id. */
   async function happens(happening: Happening): Promise<string> {
     const deliveryId = ids.fresh();
     const at = new Date(clock.now()).toISOString();
@@ -418,7 +418,7 @@ export function openWorkbench(stack: Ports['stack'] = 'embedded', parts: Workben
   };
 }
 
-/** A plan file of these lines; a line that says nothing else is one of `example.things`. */
+/** Builds a plan file. Lines default to `example.things`. */
 export function planOf(changes: readonly object[], more: { readonly providers?: object; readonly environments?: readonly string[] } = {}): string {
   const lines = changes.map((line) => ({ adapter: 'example', op: 'things', ...line }));
   return JSON.stringify({ version: 1, ...more, changes: lines });

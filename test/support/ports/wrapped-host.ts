@@ -4,7 +4,7 @@ import type { Life } from './mortal.ts';
 
 export const unansweredHost = (): Error => new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the test lost this answer' });
 
-/** A repository's host of which fates see every question; what is only worked out, as an address is, is none. */
+/** Routes code host requests through fault injection. Pure methods such as URL builders are not wrapped. */
 export function wrappedHost(life: Life, host: CodeHost): CodeHost {
   const asked = life.wrap('codeHost', host, unansweredHost);
   const { deliveries, surfaces, ...more } = host;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-/** Text with the pieces that hostile text is made of. */
+/** Generates text from fragments used in injection attacks. */
 export const hostile = fc
   .array(
     fc.oneof(

@@ -62,7 +62,7 @@ export function functionOf(template: Template, entry: string): ReturnType<typeof
 
 export const variablesOf = (template: Template, entry: string): string[] => Object.keys(functionOf(template, entry).properties.Environment.Variables).sort();
 
-/** What the role of an entry may do, but writing its own log. */
+/** A function's IAM statements, excluding those for its own log. */
 export function rightsOf(template: Template, entry: string): Statement[] {
   const role = roleShape.parse(propertiesOf(template, functionOf(template, entry).properties.Role['Fn::GetAtt'][0]));
   return role.Policies.flatMap((policy) => policy.PolicyDocument.Statement).filter(({ Action }) => !String(Action).startsWith('logs:'));

@@ -6,7 +6,7 @@ type Validator = (definition: unknown, options?: { readonly checkPaths?: boolean
 /** The package is CommonJS with a function as its export and comes without types. */
 const validate = createRequire(import.meta.url)('asl-validator') as Validator;
 
-/** What is wrong with a state machine's definition by the published schema of the States Language, one sentence each. */
+/** Validates a state machine definition against the published States Language schema. */
 export function definitionProblems(definition: string): string[] {
   const { isValid, errorsText } = validate(JSON.parse(definition), { checkPaths: true, checkArn: true });
   return isValid ? [] : errorsText('\n').split('\n');

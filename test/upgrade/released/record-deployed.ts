@@ -1,12 +1,14 @@
 /** Prints a deployed fixture written by a release's own code: `node record-deployed.ts <checkout of the release>`. Run once per release. */
+
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
+import type { StackBench } from '../../support/ports/stack-bench.ts';
 import { withoutSets } from '../fixture.ts';
 import { changes, deployedFixture, policy } from './deployed-plan.ts';
 
 const checkout = resolve(process.argv[2] ?? '.');
-const { openStackBench } = (await import(`${checkout}/test/ports/stack-bench.ts`)) as typeof import('../../support/ports/stack-bench.ts');
-const { commitOf } = (await import(`${checkout}/test/ports/workbench.ts`)) as typeof import('../../support/ports/workbench.ts');
+const { openStackBench } = (await import(`${checkout}/test/ports/stack-bench.ts`)) as { openStackBench(options: object, kind: 'deployed'): StackBench };
+const { commitOf } = (await import(`${checkout}/test/ports/workbench.ts`)) as { commitOf(name: string): string };
 
 const { bench, states } = openStackBench({ thingId: (count) => `id-${count}` }, 'deployed');
 bench.secrets.set('STRIPE_KEY', 'a secret value of the fixture');

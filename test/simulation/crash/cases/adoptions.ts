@@ -1,4 +1,4 @@
-/** What was there before a line took it over (P4, overwrite): its first value comes back, unless somebody has changed it since. */
+/** A destroy restores an adopted resource's original value, unless it has since been changed outside Lockkeeper (P4). */
 import { recordOverrideForRun } from '../../../../shared/store/overrides/adoption.ts';
 import { overrideForLineCommand } from '../../../../shared/store/overrides/line-command.ts';
 import type { NewOverride } from '../../../../shared/store/overrides/override.ts';
@@ -13,7 +13,7 @@ import { close, deliverUntil, line } from './deliveries.ts';
 
 const patches = ({ port, about }: Call): boolean => port === 'provider' && about.includes('"method":"PATCH"');
 
-/** Somebody has made `a`; a person's word lets line `a` of pull request 7 take it over. Its worker is about to write over it. */
+/** Lets pull request 7 adopt the existing `a`, and pauses its worker before the overwrite. */
 async function takingOver(simulator: Simulator): Promise<Worker> {
   const { bench } = simulator;
   bench.provider.edit('a', 'first');
@@ -36,7 +36,7 @@ async function closed(simulator: Simulator, commit = 'one'): Promise<string | un
   return simulator.bench.provider.find('a')?.value;
 }
 
-/** A worker has written over what was there, and has died before it recorded that; the next attempt finds what it wrote. */
+/** Crashes the worker between the overwrite and its ledger record. */
 async function diedOver(simulator: Simulator): Promise<void> {
   const worker = await takingOver(simulator);
   await worker.step('after');
@@ -46,18 +46,18 @@ async function diedOver(simulator: Simulator): Promise<void> {
 export const adoptionCases: readonly Case[] = [
   {
     id: 'adoption-crash',
-    name: 'a line writes over what it takes over, and dies before it records that',
+    name: 'a line overwrites an adopted resource and crashes before recording it',
     source: 'm7-small 7c-1, findings 21',
     guards: ['I2'],
     async play(simulator) {
       await diedOver(simulator);
       const left = await closed(simulator);
-      if (left !== 'first') throw new Error(`I2: what was there before held first, and the destroy left ${left ?? 'nothing'}`);
+      if (left !== 'first') throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
     },
   },
   {
     id: 'adopted-update-retried',
-    name: 'a line writes once more over what it has taken over, and its next attempt finds what the first one wrote',
+    name: 'a later update of an adopted resource crashes and is retried',
     source: 'm7-small 7c-2, findings 21',
     guards: ['I2'],
     async play(simulator) {
@@ -70,19 +70,19 @@ export const adoptionCases: readonly Case[] = [
       await worker.step('after');
       await simulator.rest();
       const left = await closed(simulator, 'two');
-      if (left !== 'first') throw new Error(`I2: what was there before held first, and the destroy left ${left ?? 'nothing'}`);
+      if (left !== 'first') throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
     },
   },
   {
     id: 'adopted-then-changed',
-    name: 'somebody changes what a line has taken over, and then its pull request is closed',
+    name: 'an adopted resource is changed by hand before its pull request is closed',
     source: 'm7-small 7c-4, findings 21',
     guards: ['I5'],
     async play(simulator) {
       await diedOver(simulator);
       simulator.bench.provider.edit('a', 'by hand');
       const left = await closed(simulator);
-      if (left !== 'by hand') throw new Error(`I5: somebody had changed it by hand, and the destroy left ${left ?? 'nothing'}`);
+      if (left !== 'by hand') throw new Error(`I5: expected the manual change after the destroy, found ${left ?? 'nothing'}`);
     },
   },
 ];

@@ -1,9 +1,9 @@
-/** At which call a worker of a case stands. */
+/** Matchers that select the call at which a worker pauses. */
 import type { Call } from '../gate.ts';
 
 type Match = (call: Call) => boolean;
 
-/** A write of the item with this sort key, in which this text stands. */
+/** A write that has this sort key and contains this text. */
 export const writes =
   (sk: string, text = ''): Match =>
   ({ port, method, about }) =>
@@ -12,7 +12,7 @@ export const writes =
 /** The write of a line's result. */
 export const writesResult = (line: string): Match => writes(`LINE#${line}`, '"set":{"result"');
 
-/** The write that takes a line's open work away, in whatever round and phase. */
+/** The deletion of a line's open-work item, in any round and phase. */
 export const deletesOpenWork =
   (line: string): Match =>
   ({ port, about }) =>

@@ -1,4 +1,4 @@
-/** Cards in Slack that ask what is not asked any more (P7): a question that is over, and one whose place a newer commit's has taken. */
+/** Outdated Slack cards, for closed or superseded approval requests (P7). */
 import { answerIn } from '../../../support/ports/in-slack.ts';
 import { runsOf } from '../../property/stage.ts';
 import type { Simulator } from '../simulator.ts';
@@ -8,14 +8,14 @@ import type { Worker } from '../worker.ts';
 import type { Case } from './case.ts';
 import { deliverDue, pastLease, untilAbout } from './deliveries.ts';
 
-/** The first commit is in production, and the second one is asked about. */
+/** Applies the first commit and leaves the second waiting for approval. */
 async function asked(simulator: Simulator): Promise<void> {
   await inProduction(simulator, first);
   await pushed(simulator, 'two', next);
   await simulator.rest();
 }
 
-/** It is approved and found stale; the step that asks again stands before it shows that, and a commit that would do the same takes the card over. */
+/** Makes the plan stale and pauses the step that updates the card. A newer commit then takes the card over. */
 async function late(simulator: Simulator): Promise<Worker> {
   await asked(simulator);
   simulator.bench.provider.remove('b');
@@ -27,22 +27,21 @@ async function late(simulator: Simulator): Promise<Worker> {
   return worker;
 }
 
-/** What the newest card asks is what is asked. */
 function mustAsk(simulator: Simulator): void {
   const asking = runsOf(simulator.bench).find(({ phase }) => phase === 'awaiting');
   const { run } = answerIn(simulator.button(approve));
-  if (asking?.id !== run) throw new Error(`I11: the card in Slack asks for run ${run}, and ${asking ? `run ${asking.id}` : 'nobody'} waits for an answer`);
+  if (asking?.id !== run) throw new Error(`I11: the Slack card is for run ${run}, but ${asking ? `run ${asking.id}` : 'no run'} is waiting for approval`);
 }
 
 function mustComplete(simulator: Simulator): void {
   const run = newest(simulator);
-  if (run?.outcome !== 'complete') throw new Error(`I11: everything that Slack asks is approved, and the newest run is ${run?.outcome} in ${run?.phase}`);
+  if (run?.outcome !== 'complete') throw new Error(`I11: every Slack request was approved, but the newest run is ${run?.outcome} in ${run?.phase}`);
 }
 
 export const cardCases: readonly Case[] = [
   {
     id: 'click-on-stale-card',
-    name: 'somebody presses the button of a question that was found stale, when the next one is asked',
+    name: 'a user clicks a stale card while the next request is open',
     source: 'protocol P7, a decision is of one question',
     guards: ['I7', 'I12'],
     async play(simulator) {
@@ -59,7 +58,7 @@ export const cardCases: readonly Case[] = [
   },
   {
     id: 'late-card-update',
-    name: 'a step that shows its question comes late to a card that a newer commit has taken over',
+    name: 'a delayed step updates a card that a newer commit has taken over',
     source: 'the simulator, approval, overtaken',
     guards: ['I11'],
     async play(simulator) {
@@ -73,7 +72,7 @@ export const cardCases: readonly Case[] = [
   },
   {
     id: 'card-overwritten-then-crash',
-    name: 'a step writes over the card that a newer commit has taken over, and dies before it can know',
+    name: 'a step overwrites the card of a newer commit and crashes before noticing',
     source: 'the simulator, approval, overtaken',
     guards: ['I11'],
     async play(simulator) {

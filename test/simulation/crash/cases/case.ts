@@ -3,23 +3,22 @@ import { openSimulator, type Simulator, type SimulatorOptions } from '../simulat
 import { lastly } from '../story.ts';
 import { sentenceOf, type Told, toldOf } from '../told.ts';
 
-/** A counterexample of a model, played against the real code by workers that stand, go on and die where it says. */
+/** A model's counterexample, replayed against the real code by pausing and crashing workers at chosen calls. */
 export interface Case {
   /** Stable identifier, used by mutants and `--case`. */
   readonly id: string;
-  /** A sentence: what happens. */
+  /** Describes what happens. */
   readonly name: string;
-  /** Where the models tell of it: `m3-phase 3-A`, `combined exec ET 3`. */
+  /** Ids from `counterexamples.ts`, such as `m3-phase 3-A`. */
   readonly source: string;
-  /** The invariants that the safeguards it is about keep. */
+  /** The invariants that this case tests. */
   readonly guards: readonly Invariant[];
-  /** The world it is played in, where it is not the usual one. */
   readonly options?: SimulatorOptions;
-  /** Ends wherever it likes. It throws a sentence that begins with the name of an invariant for what no oracle sees. */
+  /** May stop at any point. Reports extra violations by throwing an error that starts with the invariant's id. */
   play(simulator: Simulator): Promise<void>;
 }
 
-/** Plays a case, lets everything come to rest, and judges it, then ends as every story does: what is broken, a sentence each, and how it went. */
+/** Runs a case until idle, checks the invariants, then runs the common final checks. */
 export async function tellCase({ options, play }: Pick<Case, 'options' | 'play'>): Promise<Told> {
   const simulator = openSimulator(options);
   return toldOf(simulator, async () => {
@@ -32,7 +31,7 @@ export async function tellCase({ options, play }: Pick<Case, 'options' | 'play'>
   });
 }
 
-/** What was refused is mended, and what is waited for is there. */
+/** Clears provider faults and completes the deployment, so that the final release can succeed. */
 async function ends(simulator: Simulator): Promise<readonly string[]> {
   const { code, provider } = simulator.bench;
   const pull = code.pulls.get(7);
@@ -42,5 +41,5 @@ async function ends(simulator: Simulator): Promise<readonly string[]> {
   return lastly(simulator, { commit, ...(pull ? { pull: 7 } : {}) });
 }
 
-/** What is broken where a case is played. */
+/** Runs a case and returns its violations. */
 export const playCase = async (one: Pick<Case, 'options' | 'play'>): Promise<readonly string[]> => (await tellCase(one)).broken;

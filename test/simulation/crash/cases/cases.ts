@@ -17,7 +17,6 @@ import { roundCases } from './rounds.ts';
 import { stopCases } from './stops.ts';
 import { waitingCases } from './waiting.ts';
 
-/** Every counterexample of the models that is played against the real code. */
 export const cases: readonly Case[] = [
   ...leaseCases,
   ...claimCases,

@@ -1,4 +1,4 @@
-/** Who owns an identity (P4): two scopes, a person at the console, and workers that come late. */
+/** Races for resource ownership between scopes, manual changes and delayed workers (P4). */
 import { commitOf } from '../../../support/ports/workbench.ts';
 import type { Call } from '../gate.ts';
 import { pullHook } from '../hooks.ts';
@@ -10,7 +10,7 @@ import { close, deliverDue, deliverUntil, dieWithoutMessage, isOfRun, line, open
 
 const one = [{ id: 'a', things: { a: '1' } }];
 
-/** Pull request 8 wants the same thing. */
+/** Opens pull request 8, which declares the same resource. */
 export async function openOther(simulator: Simulator): Promise<void> {
   simulator.bench.clock.advance(1_000);
   simulator.bench.pull(8, 'other', one);
@@ -25,19 +25,19 @@ export async function closeOther(simulator: Simulator): Promise<void> {
 
 const readsClaim = ({ port, method, about }: Call): boolean => port === 'table' && method === 'get' && about.includes('"CLAIM"');
 
-/** Every pull request is closed, and nothing that was made for them is there. */
+/** Closes all pull requests and checks that no resources remain. */
 async function judgeGone(simulator: Simulator, commit = 'one'): Promise<void> {
   await close(simulator, commit);
   if (simulator.bench.code.pulls.has(8)) await closeOther(simulator);
   await simulator.rest();
   const left = thingsAt(simulator.bench);
-  if (left.length > 0) throw new Error(`I8: every pull request is closed, and ${left.join()} is there`);
+  if (left.length > 0) throw new Error(`I8: ${left.join()} remains after all pull requests were closed`);
 }
 
 export const claimCases: readonly Case[] = [
   {
     id: 'claim-race',
-    name: 'two scopes want one thing, and while the second looks whether the first has it, the first makes it and ends',
+    name: 'a scope creates a resource and finishes while another checks whether its claim is abandoned',
     source: 'm2-claims 2-a, findings 5, combined scopes SM ledger read before lease when stealing',
     guards: ['I5', 'I8'],
     async play(simulator) {
@@ -46,12 +46,12 @@ export const claimCases: readonly Case[] = [
       await owner.until(writes('CLAIM'));
       await openOther(simulator);
       const thief = await deliverUntil(simulator, line('a'));
-      // It has found the thing free, and comes to take it.
+      // The competitor has seen the resource as unclaimed and is about to claim it.
       await thief.until(readsClaim);
       await thief.step();
       await thief.until(readsClaim);
       await owner.step();
-      // It reads the claim, then the first of lease and ledger.
+      // It reads the claim, then makes the first of its lease and ledger reads.
       await thief.step();
       await thief.step();
       await owner.run();
@@ -63,7 +63,7 @@ export const claimCases: readonly Case[] = [
   },
   {
     id: 'abandoned-claim-reused',
-    name: 'a scope finds a claim that was left, and before it takes it the next run of its owner makes the thing',
+    name: 'the owner reuses an abandoned claim just before another scope takes it',
     source: 'm2-claims 2-b, findings 5, combined scopes SM re-claim without a fresh writeId',
     guards: ['I5', 'I8'],
     async play(simulator) {
@@ -85,7 +85,7 @@ export const claimCases: readonly Case[] = [
   },
   {
     id: 'late-claim-drop',
-    name: 'a destroy comes late to the claim it has to remove, and the scope has made its thing again',
+    name: 'a delayed destroy drops a claim after the scope has recreated the resource',
     source: 'm2-claims 2-e, findings 6, combined scopes SM claim removed by owner instead of writeId',
     guards: ['I5', 'I8'],
     async play(simulator) {
@@ -105,7 +105,7 @@ export const claimCases: readonly Case[] = [
   },
   {
     id: 'outside-create-before-intent',
-    name: 'somebody makes the thing between a line’s look and its intent, and the line dies before it sends anything',
+    name: 'a resource is created by hand before the intent, and the line crashes before its own create',
     source: 'combined scopes ST 2, protocol P4 (found with our mark)',
     guards: ['I5'],
     async play(simulator) {
@@ -114,19 +114,20 @@ export const claimCases: readonly Case[] = [
       const worker = await deliverUntil(simulator, line('a'));
       await worker.until(writes('CLAIM'));
       bench.provider.edit('a', 'theirs');
-      // Longer than clocks are off: what is older than an intent is not of it (P4).
+      // Exceed the clock skew, so that the resource is clearly older than the intent (P4).
       bench.clock.advance(40_000);
       await worker.until(posts('a'));
       worker.die();
       await simulator.rest();
       await close(simulator);
       await simulator.rest();
-      if (bench.provider.names().join() !== 'a=theirs') throw new Error(`I5: somebody made a, and there is ${bench.provider.names().join() || 'nothing'}`);
+      if (bench.provider.names().join() !== 'a=theirs')
+        throw new Error(`I5: expected the manually created a, found ${bench.provider.names().join() || 'nothing'}`);
     },
   },
   {
     id: 'create-conflict',
-    name: 'somebody makes the thing right before its create arrives, which is refused because it exists',
+    name: 'a resource is created by hand just before our create, which is rejected',
     source: 'combined scopes ST 2b',
     guards: ['I5'],
     async play(simulator) {
@@ -139,15 +140,16 @@ export const claimCases: readonly Case[] = [
       await simulator.rest();
       await close(simulator);
       await simulator.rest();
-      if (bench.provider.names().join() !== 'a=theirs') throw new Error(`I5: somebody made a, and there is ${bench.provider.names().join() || 'nothing'}`);
+      if (bench.provider.names().join() !== 'a=theirs')
+        throw new Error(`I5: expected the manually created a, found ${bench.provider.names().join() || 'nothing'}`);
     },
   },
   {
     id: 'destroy-crash-before-claim-drop',
-    name: 'a destroy dies between its claim and its entry, and another scope makes the thing meanwhile',
+    name: 'a destroy crashes between removing the entry and the claim, and another scope creates the resource',
     source: 'm2-claims 2-d, findings 6, combined scopes SM claim removed before the entry',
     guards: ['I5', 'I8'],
-    // The provider names a thing by what it is: made again, it has the id that it had.
+    // This provider reuses the id when a resource is recreated.
     options: { thingId: () => 'id-a-' },
     async play(simulator) {
       await open(simulator, one);
@@ -162,12 +164,12 @@ export const claimCases: readonly Case[] = [
       await deliverDue(simulator);
       const made = simulator.bench.provider.find('a') !== undefined;
       await simulator.rest();
-      if (made && !simulator.bench.provider.find('a')) throw new Error('I5: the thing that pull request 8 has made was deleted by the destroy of 7');
+      if (made && !simulator.bench.provider.find('a')) throw new Error('I5: the destroy of pull request 7 deleted a resource of pull request 8');
     },
   },
   {
     id: 'deployment-during-finalize',
-    name: 'a deployment is noted between the look at the notes and the end of its run',
+    name: 'a deployment event arrives after finalization has read the pending events',
     source: 'm6-wakeup 6-e, findings 25',
     guards: ['I11'],
     async play(simulator) {
@@ -180,7 +182,7 @@ export const claimCases: readonly Case[] = [
       await settling.run();
       // No sweep: its poll would hide a lost event.
       await simulator.quiet();
-      if (!simulator.bench.provider.find('w')) throw new Error('I11: the deployment is ready, and the line that waits for it was never made');
+      if (!simulator.bench.provider.find('w')) throw new Error('I11: the deployment is ready, but the waiting line was never applied');
     },
   },
 ];

@@ -1,4 +1,4 @@
-/** Clocks that are as far apart as they may be (P1.2, P3): whoever has a lease stops before anybody else can take it. */
+/** With maximum clock skew, a lease holder must still stop before another run can take the lease (P1.2, P3). */
 import { houseTiming } from '../../../support/house/house.ts';
 import { scopeOf } from '../../../support/ports/workbench.ts';
 import type { Simulator } from '../simulator.ts';
@@ -9,7 +9,7 @@ import { close, deliverDue, deliverUntil, line, open } from './deliveries.ts';
 
 const { skew, leaseTtl } = houseTiming;
 
-/** A worker on a clock that is behind, about to write its intent, under a lease that was granted by such a clock, too. */
+/** Pauses a worker before its intent. Both the worker and the lease grant use a slow clock. */
 async function behind(simulator: Simulator, wait: number): Promise<Worker> {
   simulator.skew = () => -skew;
   await open(simulator, [{ id: 'a', things: { a: '1' } }]);
@@ -19,7 +19,7 @@ async function behind(simulator: Simulator, wait: number): Promise<Worker> {
   return worker;
 }
 
-/** Its create leaves right before a run whose clock is ahead takes the lease, and arrives after that: no later than its time-out. */
+/** Sends the create just before a run with a fast clock takes the lease. It arrives afterwards, within its timeout. */
 function betweenClocks(id: string, name: string, source: string, wait: number): Case {
   return {
     id,
@@ -43,16 +43,6 @@ function betweenClocks(id: string, name: string, source: string, wait: number): 
 }
 
 export const clockCases: readonly Case[] = [
-  betweenClocks(
-    'skew-with-stored-lease',
-    'a line that knows its lease from the table writes at the end of it, and clocks differ',
-    'm7-small 7d sibling, findings 16',
-    0,
-  ),
-  betweenClocks(
-    'skew-with-renewed-lease',
-    'a line that has renewed its lease writes at the end of it, and clocks differ',
-    'm7-small 7d own clock, findings 16',
-    leaseTtl / 2,
-  ),
+  betweenClocks('skew-with-stored-lease', 'a line writes at the end of a stored lease, with clock skew', 'm7-small 7d sibling, findings 16', 0),
+  betweenClocks('skew-with-renewed-lease', 'a line writes at the end of a renewed lease, with clock skew', 'm7-small 7d own clock, findings 16', leaseTtl / 2),
 ];

@@ -1,6 +1,6 @@
-/** Every counterexample that the models of the protocol found, by its model and the number or the words that it has there. */
+/** A counterexample found by a protocol model, identified by model name and label. */
 export interface Counterexample {
-  /** As a case names it in its `source`. */
+  /** Referenced by a case's `source`. */
   readonly id: string;
   /** Why no crash case covers it, and the tag of the test that does. */
   readonly elsewhere?: { readonly why: string; readonly test?: string };
@@ -32,13 +32,13 @@ const elsewhere: readonly Counterexample[] = [
   {
     id: 'm7-small 7d short time to live',
     elsewhere: {
-      why: 'a time to live that is shorter than clocks and time-outs leave room for is refused before anybody has a lease',
+      why: 'a lease TTL too short for the clock skew and timeouts is rejected up front',
       test: 'MUT-36',
     },
   },
 ];
 
-/** The rules together: the text of the protocol as it stood (T), and one rule of it turned to its wrong side (M). */
+/** The combined models. T: found in the protocol as written. M: found with one rule mutated. */
 const combined: readonly Counterexample[] = [
   ...of('combined exec', ['ET 1', 'ET 2', 'ET 2b', 'ET 2c', 'ET 3', 'ET 4', 'ET 5', 'ET 6', 'ET 7']),
   ...of('combined exec EM', ['seal off', 'seal skipped after a crash', 'insert ignores the deadline', 'until ignored', 'result not on attempt']),

@@ -1,4 +1,4 @@
-/** A question, the answers to it, and the record of what made it stale (P7): who comes late to which of them. */
+/** Races between approval requests, decisions and stale-plan records (P7). */
 
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { recordDecision } from '../../../../shared/store/approvals/decision.ts';
@@ -16,20 +16,19 @@ const before = [
   { id: 'c', things: { c: '1' } },
 ];
 
-/** `a` is new, the others are changed; no line waits for another. */
+/** Creates `a` and updates the rest, with no dependencies. */
 const next = [
   { id: 'a', things: { a: '1' } },
   { id: 'b', things: { b: '2' } },
   { id: 'c', things: { c: '2' } },
 ];
 
-/** Production has `b` and `c`, and a release that changes them and makes `a` is pushed. */
+/** Applies `b` and `c` in production, then pushes the next plan. */
 async function released(simulator: Simulator): Promise<void> {
   await inProduction(simulator, before);
   await pushed(simulator, 'two', next);
 }
 
-/** And asked about. */
 async function asked(simulator: Simulator): Promise<Run> {
   await released(simulator);
   await simulator.rest();
@@ -44,10 +43,10 @@ const counted = (simulator: Simulator, { id }: Run, prefix: string): number =>
 function mustHave(simulator: Simulator, run: Run, { stops, questions }: { stops: number; questions: number }): void {
   const found = [counted(simulator, run, 'STALE#'), counted(simulator, run, 'QUESTION#')];
   if (found.join() !== `${stops},${questions}`)
-    throw new Error(`I12: ${found[0]} records of a stop and ${found[1]} questions, and not ${stops} and ${questions}`);
+    throw new Error(`I12: expected ${stops} stale records and ${questions} approval requests, found ${found[0]} and ${found[1]}`);
 }
 
-/** Somebody approves what has no card yet, by its digest. */
+/** Approves a plan before its card is posted. */
 async function answerAtOnce({ bench, answers }: Simulator, run: Run): Promise<void> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
   const at = bench.clock.now();
@@ -58,14 +57,14 @@ async function answerAtOnce({ bench, answers }: Simulator, run: Run): Promise<vo
   await bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 }
 
-/** Somebody else of the scope writes down another version of a line, or the one that there was. */
+/** Sets a ledger line's version, as another writer would. */
 async function setVersion({ bench }: Simulator, version: unknown): Promise<unknown> {
   const found = bench.memory.items().find(({ sk, pk }) => sk === 'LEDGER#b' && pk.includes('production'));
   if (found) await bench.memory.table.write({ pk: found.pk, sk: found.sk }, { set: { version } }, { is: 'always' });
   return found?.['version'];
 }
 
-/** The guard has found the ledger moved, has recorded that, and dies. What the ledger was before is returned. */
+/** Crashes the approval check after it records a stale plan. Returns the earlier ledger version. */
 async function diedAfterItsRecord(simulator: Simulator): Promise<{ readonly run: Run; readonly version: unknown }> {
   const run = await asked(simulator);
   const version = await setVersion(simulator, 'of another run');
@@ -77,7 +76,7 @@ async function diedAfterItsRecord(simulator: Simulator): Promise<{ readonly run:
 export const decisionCases: readonly Case[] = [
   {
     id: 'late-task-token',
-    name: 'the step that brings a question’s token is late, and people’s answer is found by another one meanwhile',
+    name: 'a decision is processed before the task token is stored',
     source: 'm4-approval 4-a, findings 27, combined gated GM decisions looked at before the token is stored',
     guards: ['I11'],
     async play(simulator) {
@@ -92,12 +91,12 @@ export const decisionCases: readonly Case[] = [
       await late.run();
       await simulator.rest();
       const { open } = simulator.bench.states;
-      if (own(simulator, run).phase === 'done' && open.size > 0) throw new Error(`I11: the run is over, and ${open.size} executions wait for its answer`);
+      if (own(simulator, run).phase === 'done' && open.size > 0) throw new Error(`I11: the run has ended, but ${open.size} executions are still waiting`);
     },
   },
   {
     id: 'crash-after-decision',
-    name: 'whoever writes a decision down dies before the run is woken, and the click comes again',
+    name: 'a step records a decision and crashes before waking the run, and the click is retried',
     source: 'm4-approval 4-b, findings 27',
     guards: ['I11'],
     async play(simulator) {
@@ -106,12 +105,12 @@ export const decisionCases: readonly Case[] = [
       const deciding = await untilAbout(simulator, 'table.write DECISION#');
       await deciding.step('after');
       await simulator.rest();
-      if (own(simulator, run).phase !== 'done') throw new Error(`I11: the run was approved, and rests in ${own(simulator, run).phase}`);
+      if (own(simulator, run).phase !== 'done') throw new Error(`I11: the run was approved, but is stuck in ${own(simulator, run).phase}`);
     },
   },
   {
     id: 'same-plan-requested-again',
-    name: 'a plan is approved, its question runs out before anybody hears that, and the same plan is asked about anew',
+    name: 'a request expires before its approval is processed, and the same plan is requested again',
     source: 'm4-approval 4-c, findings 28, combined gated GM decision keyed by digest and person only',
     guards: ['I7'],
     async play(simulator) {
@@ -122,20 +121,20 @@ export const decisionCases: readonly Case[] = [
       dieWithoutMessage(simulator, deciding);
       simulator.bench.clock.set(Number(run.question?.expiresAt) + 1000);
       await simulator.rest();
-      if (own(simulator, run).outcome !== 'expired') throw new Error(`I7: the question had run out, and its run ended ${own(simulator, run).outcome}`);
+      if (own(simulator, run).outcome !== 'expired') throw new Error(`I7: the request expired, but its run ended ${own(simulator, run).outcome}`);
       await pushed(simulator, 'two', next);
       await simulator.rest();
       const again = newest(simulator) as Run;
-      if (again.question?.digest !== run.question?.digest) throw new Error('the same plan has another digest, and this case shows nothing');
-      if (again.phase !== 'awaiting') throw new Error(`I7: nobody has answered the new question, and its run is ${again.outcome ?? again.phase}`);
+      if (again.question?.digest !== run.question?.digest) throw new Error('invalid setup: the same plan produced a different digest');
+      if (again.phase !== 'awaiting') throw new Error(`I7: the new request has no decision, but its run is ${again.outcome ?? again.phase}`);
       await approveAll(simulator);
       if (own(simulator, again).outcome !== 'complete')
-        throw new Error(`I11: the new question was approved, and its run ended ${own(simulator, again).outcome}`);
+        throw new Error(`I11: the new request was approved, but its run ended ${own(simulator, again).outcome}`);
     },
   },
   {
     id: 'new-request-undecided',
-    name: 'what was approved is found stale, and nobody has answered what is asked instead',
+    name: 'an approved plan goes stale, and the new request has no decision',
     source: 'combined gated GM decision keyed by run only',
     guards: ['I7'],
     async play(simulator) {
@@ -143,14 +142,14 @@ export const decisionCases: readonly Case[] = [
       simulator.bench.provider.remove('b');
       await simulator.click(approve);
       await simulator.rest();
-      if (own(simulator, run).phase !== 'awaiting') throw new Error(`I7: nobody has answered the second question, and its run is ${own(simulator, run).phase}`);
+      if (own(simulator, run).phase !== 'awaiting') throw new Error(`I7: the second request has no decision, but its run is ${own(simulator, run).phase}`);
       await approveAll(simulator);
       mustHave(simulator, run, { stops: 1, questions: 2 });
     },
   },
   {
     id: 'crash-after-stale-record',
-    name: 'the guard records that a plan is stale, and dies',
+    name: 'the approval check records a stale plan and crashes',
     source: 'm4-approval 4-d, findings 29, combined gated GM stale entry under a fresh id',
     guards: ['I12'],
     async play(simulator) {
@@ -162,7 +161,7 @@ export const decisionCases: readonly Case[] = [
   },
   {
     id: 'two-lines-stale',
-    name: 'two lines find at once that what they would do is not what was approved',
+    name: 'two lines detect a stale plan at the same time',
     source: 'm4-approval 4-d2, findings 29',
     guards: ['I12'],
     async play(simulator) {
@@ -181,7 +180,7 @@ export const decisionCases: readonly Case[] = [
   },
   {
     id: 'plan-stale-then-reverted',
-    name: 'the guard records that a plan is stale and dies, and what had moved goes back',
+    name: 'the approval check records a stale plan and crashes, and the change is reverted',
     source: 'm4-approval 4-e, findings 30',
     guards: ['I12'],
     async play(simulator) {
@@ -194,7 +193,7 @@ export const decisionCases: readonly Case[] = [
   },
   {
     id: 'line-stale-then-reverted',
-    name: 'a line records that its effects moved and dies, and what had moved goes back',
+    name: 'a line records a stale plan and crashes, and the change is reverted',
     source: 'm4-approval 4-e, findings 30, combined gated GM stale entry not looked at',
     guards: ['I12'],
     async play(simulator) {
@@ -206,14 +205,14 @@ export const decisionCases: readonly Case[] = [
       await worker.step('after');
       simulator.bench.provider.edit('b', '1');
       await simulator.rest();
-      if (simulator.bench.provider.find('b')?.value === '2') throw new Error('I12: a stop was recorded, and its line was applied under the decision of before');
+      if (simulator.bench.provider.find('b')?.value === '2') throw new Error('I12: a stale line was applied under the old approval');
       await approveAll(simulator);
       mustHave(simulator, run, { stops: 1, questions: 2 });
     },
   },
   {
     id: 'crash-after-approved-write',
-    name: 'a line writes what was approved and dies before it records that',
+    name: 'a line makes an approved write and crashes before recording it',
     source: 'm4-approval 4-f, findings 31, combined gated GM effects equal instead of among',
     guards: ['I12'],
     async play(simulator) {
@@ -246,8 +245,8 @@ export const decisionCases: readonly Case[] = [
       await simulator.rest();
       if (own(simulator, run).outcome !== 'failed')
         throw new Error(`I12: a line was refused, and the run is ${own(simulator, run).outcome ?? own(simulator, run).phase}`);
-      if (thingsAt(simulator.bench).includes('a')) throw new Error('I2: the run failed and was rolled back, and a, which it made, is there');
-      if (counted(simulator, run, 'QUESTION#') > 1) throw new Error('I12: a line was refused, and somebody was asked again');
+      if (thingsAt(simulator.bench).includes('a')) throw new Error('I2: a remains after the rollback');
+      if (counted(simulator, run, 'QUESTION#') > 1) throw new Error('I12: approval was requested again after a line failed');
     },
   },
 ];

@@ -1,4 +1,4 @@
-/** Which message a worker is started with, and what a case does with messages beside its workers. */
+/** Message matchers and delivery helpers for cases. */
 import { claimMargin } from '../../../../shared/store/runs/run-store.ts';
 import { houseTiming } from '../../../support/house/house.ts';
 import type { Mail } from '../../../support/ports/redelivery.ts';
@@ -8,7 +8,7 @@ import type { Simulator } from '../simulator.ts';
 import { close as closePull } from '../story.ts';
 import { fitting, type Worker } from '../worker.ts';
 
-/** A bit longer than a claim holds for clocks that are as far apart as they may be (P1.1); far shorter than a lease. */
+/** Just long enough for a job claim to expire under maximum clock skew (P1.1). Much shorter than a lease. */
 export const pastClaim = houseTiming.functionTimeout + claimMargin + 2 * houseTiming.skew + 1_000;
 
 /** Longer than a lease. */
@@ -16,19 +16,19 @@ export const pastLease = houseTiming.leaseTtl + 60_000;
 
 type Fits = (mail: Mail) => boolean;
 
-/** A line's message, of this phase. */
+/** Matches a line's message in this phase. */
 export const line =
   (id: string, phase = 'applying'): Fits =>
   ({ queue, message, dead }) =>
     queue === 'lines' && !dead && 'line' in message && message.line === id && message.phase === phase;
 
-/** A message that wakes the controller, or, where a run is named, that run. */
+/** Matches a control message, optionally for one run. */
 export const control =
   (run?: string): Fits =>
   ({ queue, message, dead }) =>
     queue === 'control' && !dead && 'run' in message && (run === undefined || message.run === run);
 
-/** A message that wakes a run which is recorded, and not an intake. */
+/** Matches a control message for a run rather than an inbound event. */
 export const isOfRun =
   ({ bench }: Simulator): Fits =>
   (mail) =>
@@ -40,21 +40,21 @@ export const runOf = ({ what }: Worker): string => String(/"run":"(\w+)"/.exec(w
 const isDue = (simulator: Simulator, fits: Fits = () => true): boolean =>
   (simulator.bench.queues.waiting() as readonly Mail[]).some((mail) => mail.at <= simulator.bench.clock.now() && fits(mail));
 
-/** Delivers whatever lies ready, and what comes of it, without letting time pass: what other workers do in this moment. */
+/** Delivers all due messages and their follow-ups without advancing the clock. */
 export async function deliverDue(simulator: Simulator, fits: Fits = () => true): Promise<void> {
   while (isDue(simulator, fits)) await (await simulator.take((mail) => mail.at <= simulator.bench.clock.now() && fits(mail))).run();
 }
 
-/** Delivers what lies ready until there is a message that fits. */
+/** Delivers due messages until one matches, and returns its paused worker. */
 export async function deliverUntil(simulator: Simulator, fits: Fits): Promise<Worker> {
   while (!isDue(simulator, fits)) {
-    if (!isDue(simulator)) throw new Error('nothing is ready, and the message that was waited for never came');
+    if (!isDue(simulator)) throw new Error('the expected message never arrived');
     await (await simulator.take((mail) => mail.at <= simulator.bench.clock.now())).run();
   }
   return simulator.take(fits);
 }
 
-/** Delivers call by call until one of them is about to be made that fits, as `Worker.until` has it. */
+/** Delivers messages until a worker is about to make a matching call. See `Worker.until`. */
 export async function untilAbout(simulator: Simulator, match: string | ((call: Call) => boolean)): Promise<Worker> {
   const fits = fitting(match);
   for (;;) {
@@ -64,7 +64,7 @@ export async function untilAbout(simulator: Simulator, match: string | ((call: C
   }
 }
 
-/** A worker dies whose message somebody else has acknowledged meanwhile: it was the same one, and does not come again. */
+/** Crashes a worker whose message was already acknowledged by a duplicate delivery. */
 export function dieWithoutMessage(simulator: Simulator, worker: Worker): void {
   const asBefore = simulator.bench.queues.keep();
   worker.die();
@@ -77,5 +77,5 @@ export async function open(simulator: Simulator, changes: readonly object[], com
   await simulator.hook(pullHook('opened', 7, commit));
 }
 
-/** Closes it, and delivers nothing. */
+/** Closes pull request 7 without delivering messages. */
 export const close = (simulator: Simulator, commit = 'one'): Promise<void> => closePull(simulator, { pull: 7, commit });

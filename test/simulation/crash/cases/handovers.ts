@@ -1,4 +1,4 @@
-/** A branch's scope on its way to its pull request's (P4, succession): copy, claim, delete, under both leases, beside destroys of either. */
+/** Ownership transfer from a branch scope to a pull request, racing with destroys of either scope (P4). */
 import { commitOf, planOf, planPath } from '../../../support/ports/workbench.ts';
 import type { Call } from '../gate.ts';
 import { pullHook } from '../hooks.ts';
@@ -23,7 +23,7 @@ const copies = writesIn('#pr-7', 'LEDGER#a', '"thing:x"');
 /** A claim is about to be given to the pull request's scope. */
 const swaps = ({ port, method, about }: Call): boolean => port === 'table' && method === 'write' && about.includes('"sk":"CLAIM"') && about.includes('#pr-7"');
 
-/** The branch has made `x`, and its pull request is opened. Its run stands at the first call that fits. */
+/** Creates `x` on the branch, opens its pull request, and pauses the transfer at the first matching call. */
 async function handingOver(simulator: Simulator, fits: (call: Call) => boolean): Promise<Worker> {
   const { bench } = simulator;
   bench.code.commit(commitOf('zero'), planPath, planOf(lines));
@@ -35,7 +35,7 @@ async function handingOver(simulator: Simulator, fits: (call: Call) => boolean):
   return untilAbout(simulator, fits);
 }
 
-/** It dies right after that call; nobody works on its run any more until everything comes to rest, and both leases run out. */
+/** Crashes the transfer after that call and lets both leases expire. */
 async function diedAt(simulator: Simulator, fits: (call: Call) => boolean): Promise<void> {
   const worker = await handingOver(simulator, fits);
   await worker.step();
@@ -43,7 +43,7 @@ async function diedAt(simulator: Simulator, fits: (call: Call) => boolean): Prom
   simulator.bench.clock.advance(pastLease);
 }
 
-/** Somebody destroys the branch's scope from a terminal. */
+/** Destroys the branch scope from the CLI. */
 const destroyBranch = (simulator: Simulator): Promise<string> => simulator.bench.command({ ...branch, intent: 'destroy', options: { busy: 'wait' } });
 
 const ownerOf = ({ bench }: Simulator): string => String(bench.memory.items().find(({ sk }) => sk === 'CLAIM')?.['scope']).replace(/.*#/, '') || 'nobody';
@@ -51,7 +51,7 @@ const ownerOf = ({ bench }: Simulator): string => String(bench.memory.items().fi
 export const handoverCases: readonly Case[] = [
   {
     id: 'transfer-crash-then-destroy',
-    name: 'a hand-over dies after its first write, and both scopes are destroyed, the old one first',
+    name: 'a transfer crashes after its first write, and both scopes are destroyed, the old one first',
     source: 'm7-small 7e claim first, findings 23, combined handover HM claim swapped before the copy',
     guards: ['I8'],
     async play(simulator) {
@@ -65,7 +65,7 @@ export const handoverCases: readonly Case[] = [
   },
   {
     id: 'transfer-crash-after-copy',
-    name: 'a hand-over dies between copy and claim, and the pull request is closed',
+    name: 'a transfer crashes between copy and claim, and the pull request is closed',
     source: 'm7-small 7e by entry, findings 23, combined handover HM an entry without its claim is destroyed',
     guards: ['I5'],
     async play(simulator) {
@@ -73,13 +73,13 @@ export const handoverCases: readonly Case[] = [
       await close(simulator);
       await deliverDue(simulator);
       if (ownerOf(simulator) === 'branch-feat-7' && thingsAt(simulator.bench).length === 0)
-        throw new Error('I5: x is the branch’s still, and the destroy of the pull request has deleted it');
+        throw new Error('I5: the pull request destroy deleted x, which the branch still owns');
       await simulator.rest();
     },
   },
   {
     id: 'late-transfer',
-    name: 'a hand-over comes to the claim when the old scope’s lease is over, and a destroy there is about to delete',
+    name: 'a transfer moves the claim after the old lease has expired, while a destroy is about to delete',
     source: 'combined handover HT',
     guards: ['I5', 'I9'],
     async play(simulator) {
@@ -92,10 +92,10 @@ export const handoverCases: readonly Case[] = [
       await late.run();
       const owner = ownerOf(simulator);
       await others.step();
-      if (owner === 'pr-7') throw new Error('I5: x is the pull request’s by its claim, and a destroy of the branch has deleted it');
+      if (owner === 'pr-7') throw new Error('I5: the branch destroy deleted x, which the pull request owns');
       await others.run();
       await simulator.rest();
-      if (newest(simulator)?.phase !== 'done') throw new Error(`I11: the last run rests in ${newest(simulator)?.phase}`);
+      if (newest(simulator)?.phase !== 'done') throw new Error(`I11: the last run is stuck in ${newest(simulator)?.phase}`);
     },
   },
 ];

@@ -1,9 +1,8 @@
 import type { Simulator } from '../simulator.ts';
 
 /**
- * What an insert is fenced by is time and claims alone: nothing could be compared (P4). The oracle of I9 looks at what is filled.
- *
- * @param from of the table's writes, the first that is looked at; the lease is as it has been since then.
+ * Checks that only the lease holder inserts ledger lines. Inserts cannot be fenced, and the I9 check ignores empty ones (P4).
+ * @param from index of the first write to check. The lease must not have changed since.
  */
 export function refuseInsertsWithoutLease({ bench }: Simulator, from: number): void {
   for (const { key, change, applied } of bench.memory.writes.slice(from)) {

@@ -1,4 +1,4 @@
-/** Events that come late, in another order, or of which only a record is left (P6): the world is judged, not the event. */
+/** Late, reordered and lost events. Runs must follow GitHub's current state, not the event (P6). */
 import { commitOf, planOf, planPath } from '../../../support/ports/workbench.ts';
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
@@ -7,17 +7,17 @@ import { close } from './deliveries.ts';
 
 type Told = readonly ['opened' | 'synchronize' | 'reopened' | 'closed', string];
 
-/** Each commit's plan makes the same thing, with the commit's name as its value. */
+/** Each commit sets `a` to the commit's name. */
 const changesOf = (commit: string): object[] => [{ id: 'a', things: { a: commit } }];
 
-/** GitHub's pull request as it stands, without telling anybody. */
+/** Updates the pull request without sending a webhook. */
 function stands({ bench }: Simulator, commit: string, isOpen: boolean): void {
   bench.pull(7, commit, changesOf(commit));
   const pull = bench.code.pulls.get(7);
   if (pull) bench.code.pulls.set(7, { ...pull, open: isOpen, head: { ...pull.head, sha: commitOf(commit) } });
 }
 
-/** What the environment holds in the end is what the pull request's present state demands, whatever came when. */
+/** The environment must match the pull request's final state. */
 function judgeEnvironment({ bench }: Simulator, commit: string | undefined): void {
   const held = bench.provider.names().join();
   if (commit === undefined && held !== '') throw new Error(`I8: the pull request is closed, and its environment holds ${held}`);
@@ -25,7 +25,7 @@ function judgeEnvironment({ bench }: Simulator, commit: string | undefined): voi
     throw new Error(`I10: the pull request is open at ${commit}, and its environment holds ${held || 'nothing'}`);
 }
 
-/** First what happened and was told in order, then the pull request's last state, then its events in the order in which they arrive. */
+/** Delivers the initial events in order, sets the final state, then delivers the remaining events in the given order. */
 function outOfOrder(
   id: string,
   name: string,
@@ -55,7 +55,7 @@ function outOfOrder(
 }
 
 export const intakeCases: readonly Case[] = [
-  outOfOrder('push-event-after-close', 'a pull request is moved and closed, and the move is told after the close', 'm5-intake 5-event open, sync, close', {
+  outOfOrder('push-event-after-close', 'a push event arrives after the close event', 'm5-intake 5-event open, sync, close', {
     first: ['opened', 'one'],
     last: ['two', false],
     told: [
@@ -63,7 +63,7 @@ export const intakeCases: readonly Case[] = [
       ['synchronize', 'two'],
     ],
   }),
-  outOfOrder('close-event-after-reopen', 'a pull request is closed and opened again, and the close is told last', 'm5-intake 5-event open, close, reopen', {
+  outOfOrder('close-event-after-reopen', 'a close event arrives after the reopen event', 'm5-intake 5-event open, close, reopen', {
     first: ['opened', 'one'],
     last: ['one', true],
     told: [
@@ -71,23 +71,18 @@ export const intakeCases: readonly Case[] = [
       ['closed', 'one'],
     ],
   }),
-  outOfOrder(
-    'reopen-event-after-close',
-    'a pull request is closed, opened again and closed, and that it was opened again is told last',
-    'm5-intake 5-event open, close, reopen, close',
-    {
-      first: ['opened', 'one'],
-      last: ['one', false],
-      told: [
-        ['closed', 'one'],
-        ['closed', 'one'],
-        ['reopened', 'one'],
-      ],
-    },
-  ),
+  outOfOrder('reopen-event-after-close', 'a reopen event arrives after the second close event', 'm5-intake 5-event open, close, reopen, close', {
+    first: ['opened', 'one'],
+    last: ['one', false],
+    told: [
+      ['closed', 'one'],
+      ['closed', 'one'],
+      ['reopened', 'one'],
+    ],
+  }),
   outOfOrder(
     'force-push-out-of-order',
-    'another commit is pushed over the first, and the first is told after it',
+    'the event for a commit arrives after it was force-pushed away',
     'm5-intake 5-event open c1, force-push to unrelated d1',
     {
       first: ['opened', 'before'],
@@ -100,7 +95,7 @@ export const intakeCases: readonly Case[] = [
   ),
   outOfOrder(
     'reset-out-of-order',
-    'a branch is set back to its first commit, and that is told before what it is set back from',
+    'the event for a reset arrives before the event for the commit it removed',
     'm5-intake 5-event open c2, reset to its parent c1',
     {
       first: ['opened', 'one'],
@@ -127,7 +122,7 @@ export const intakeCases: readonly Case[] = [
   },
   {
     id: 'run-message-lost',
-    name: 'a run is recorded by its intake, which dies before it queues it, and its message is lost',
+    name: 'a step records a run and crashes before queuing it, and its message is lost',
     source: 'm5-intake 5-nosweep, findings 26',
     guards: ['I11'],
     async play(simulator) {

@@ -1,4 +1,4 @@
-/** An intent that somebody left, or that arrives late, while another scope wants the thing (P4): it is looked at together with its claim. */
+/** Abandoned and delayed intents while another scope wants the same resource (P4). */
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
 import { thingsAt } from '../story.ts';
@@ -10,7 +10,7 @@ import { close, deliverDue, deliverUntil, dieWithoutMessage, line, open, pastLea
 
 const one = [{ id: 'a', things: { a: '1' } }];
 
-/** Pull request 7 has an intent for `a`, and its worker died before it sent anything. */
+/** Leaves an intent for `a` in pull request 7 by crashing before the create. */
 async function leftIntent(simulator: Simulator): Promise<void> {
   await open(simulator, one);
   const worker = await deliverUntil(simulator, line('a'));
@@ -19,7 +19,7 @@ async function leftIntent(simulator: Simulator): Promise<void> {
   simulator.bench.clock.advance(pastLease);
 }
 
-/** Pull request 7 is closed; the destroy of its line stands before its look at the provider. */
+/** Closes pull request 7 and pauses its destroy before the provider lookup. */
 async function resolving(simulator: Simulator): Promise<Worker> {
   await close(simulator);
   const worker = await deliverUntil(simulator, line('a'));
@@ -27,7 +27,7 @@ async function resolving(simulator: Simulator): Promise<Worker> {
   return worker;
 }
 
-/** What pull request 8 has made is there as long as that is open. */
+/** Resources of pull request 8 must exist until it is closed. */
 async function judgeOthers(simulator: Simulator): Promise<void> {
   const made = simulator.sent.find(({ method, done, run }) => method === 'POST' && done && run.scope === 'pr-8')?.id;
   await simulator.rest();
@@ -40,7 +40,7 @@ async function judgeOthers(simulator: Simulator): Promise<void> {
 export const intentCases: readonly Case[] = [
   {
     id: 'late-intent',
-    name: 'an intent arrives when its lease is over, and another scope, which saw none, takes the claim and makes the thing',
+    name: 'an intent is written after its lease expired, and another scope has claimed and created the resource',
     source: 'm2-claims 2-c2, findings 4',
     guards: ['I5', 'I8'],
     async play(simulator) {
@@ -61,7 +61,7 @@ export const intentCases: readonly Case[] = [
   },
   {
     id: 'late-intent-drop',
-    name: 'a destroy comes late to an intent that it found nothing of, when the next run of its scope has made the thing',
+    name: 'a delayed destroy drops an intent after the next run has created the resource',
     source: 'm2-claims 2-c3, findings 4, 22',
     guards: ['I8', 'I9'],
     async play(simulator) {
@@ -84,7 +84,7 @@ export const intentCases: readonly Case[] = [
   },
   {
     id: 'contested-intent',
-    name: 'another scope wants what a dead run left an intent for, while that intent is being looked at',
+    name: 'another scope claims a resource while an abandoned intent for it is being resolved',
     source: 'm2-claims 2-g, findings 4',
     guards: ['I5'],
     async play(simulator) {

@@ -1,4 +1,4 @@
-/** What one claim, its end and its attempts keep apart (P1): two workers at one job. */
+/** Two workers on one job, separated by its claim, deadline and attempt number (P1). */
 import { deletes, posts, writes, writesResult } from './calls.ts';
 import type { Case } from './case.ts';
 import { close, deliverDue, deliverUntil, dieWithoutMessage, isOfRun, line, open, pastClaim } from './deliveries.ts';
@@ -28,7 +28,7 @@ export const jobCases: readonly Case[] = [
   },
   {
     id: 'late-line-result',
-    name: 'a worker writes the result of its line after its claim has run out, while the next attempt is at work',
+    name: 'a worker writes its result after its claim expired, while the next attempt is running',
     source: 'm1b-zombie 1b-2, combined exec EM result not on attempt',
     guards: ['I2', 'I9'],
     async play(simulator) {
@@ -48,7 +48,7 @@ export const jobCases: readonly Case[] = [
   },
   {
     id: 'apply-result-during-rollback',
-    name: 'a worker of the apply writes its result while the rollback of its line is at work',
+    name: 'an apply worker writes its result during the rollback of its line',
     source: 'combined exec ET 7',
     guards: ['I2', 'I9'],
     async play(simulator) {
@@ -68,7 +68,7 @@ export const jobCases: readonly Case[] = [
   },
   {
     id: 'duplicate-prepare',
-    name: 'two deliveries of one prepare: the first has ledger lines to make still when the pull request is closed',
+    name: 'a prepare step is delivered twice, and the first is still creating ledger lines when the pull request is closed',
     source: 'm1b-zombie 1b-4, m3-phase 3-A, combined exec EM control step unclaimed',
     guards: ['I9', 'I11'],
     async play(simulator) {
@@ -87,7 +87,7 @@ export const jobCases: readonly Case[] = [
   },
   {
     id: 'duplicate-then-crash',
-    name: 'a message is delivered twice, whoever has the second goes, and whoever has the claim dies',
+    name: 'a message is delivered twice, the duplicate returns, and the claim holder crashes',
     source: 'm3-phase 3-e, combined exec EM duplicate acknowledged under a live claim',
     guards: ['I11'],
     async play(simulator) {

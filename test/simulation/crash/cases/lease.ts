@@ -1,4 +1,4 @@
-/** Whoever had the lease, and comes late (P3, P4): seal, fence, deadlines. */
+/** Delayed writes by a former lease holder (P3, P4). */
 import { receives } from '../../../support/ports/redelivery.ts';
 import { scopeOf } from '../../../support/ports/workbench.ts';
 import { pullHook } from '../hooks.ts';
@@ -13,7 +13,7 @@ import { refused } from './refused.ts';
 const one = [{ id: 'a', things: { a: '1' } }];
 const chain = [...one, { id: 'b', depends_on: ['a'], things: { b: '1' } }];
 
-/** The run of the next commit, its first step standing before its first call; the lease of the one before has run out. */
+/** Lets the lease expire and pauses the next commit's run before its first call. */
 async function nextRun(simulator: Simulator): Promise<Worker> {
   simulator.bench.clock.advance(pastLease);
   simulator.bench.pull(7, 'two', [{ id: 'a', things: { a: '2' } }]);
@@ -21,7 +21,7 @@ async function nextRun(simulator: Simulator): Promise<Worker> {
   return deliverUntil(simulator, isOfRun(simulator));
 }
 
-/** A worker of the first run, whose record of what it made is on its way. */
+/** Pauses a worker of the first run before it records its create. */
 async function recording(simulator: Simulator): Promise<Worker> {
   await open(simulator, one);
   const worker = await deliverUntil(simulator, line('a'));
@@ -44,7 +44,7 @@ export const leaseCases: readonly Case[] = [
   },
   {
     id: 'crash-before-fencing',
-    name: 'whoever took the lease over dies before it has sealed it, and then the record arrives',
+    name: 'the new lease holder crashes before fencing, and then a delayed record arrives',
     source: 'm1-lease 1f, 1g, findings 7, combined exec EM seal skipped after a crash',
     guards: ['I9'],
     async play(simulator) {
@@ -58,7 +58,7 @@ export const leaseCases: readonly Case[] = [
   },
   {
     id: 'lease-holder-redelivered',
-    name: 'a step that has the lease is delivered again when its claim is over',
+    name: 'a step that holds the lease is redelivered after its claim expired',
     source: 'm1-lease 1d, 1l, findings 8',
     guards: ['I9', 'I11'],
     async play(simulator) {
@@ -71,12 +71,12 @@ export const leaseCases: readonly Case[] = [
       await (await simulator.take(isOfRun(simulator))).run();
       await first.run();
       const fence = simulator.bench.memory.peek(`SCOPE#${scopeOf(7)}`, 'LEASE')?.['fence'];
-      if (fence !== 1) throw new Error(`I9: nobody took the lease, and a duplicate has fenced its run out of it: it goes by fence ${String(fence)}`);
+      if (fence !== 1) throw new Error(`I9: a duplicate delivery raised the fence of its own run to ${String(fence)}`);
     },
   },
   {
     id: 'late-ledger-insert',
-    name: 'a line comes to its ledger when its lease was taken, and what it reads has been cleared away',
+    name: 'a delayed line finds its lease taken and its ledger line deleted',
     source: 'm1-lease 1e, m2-claims 2-f, combined exec EM insert ignores the deadline',
     guards: ['I9'],
     async play(simulator) {
@@ -93,7 +93,7 @@ export const leaseCases: readonly Case[] = [
   },
   {
     id: 'late-phase-items',
-    name: 'a step of one phase comes to its items when a later phase is at work',
+    name: 'a delayed step writes its items during a later phase',
     source: 'combined exec ET 6',
     guards: ['I2', 'I11'],
     async play(simulator) {
@@ -125,7 +125,7 @@ export const leaseCases: readonly Case[] = [
         await again.until(posts('a'));
         again.die();
       }
-      // The first time the claim of whoever died last is live still.
+      // On the first try, the crashed worker's claim is still live.
       for (let times = 0; times < 2; times += 1) await (await simulator.take(({ dead }) => dead === true)).run();
       const late = await deliverUntil(simulator, line('a', 'rolling-back'));
       await late.until(({ port }) => port === 'provider');

@@ -1,4 +1,4 @@
-/** Objects whose parts several lines write (P3): a lock that is one attempt's at one line, and never a run's. */
+/** Parent locks belong to one attempt at one line, not to the whole run (P3). */
 import { listItem } from '../../../../shared/adapters/http-api/list-item/list-item.ts';
 import { createRegistry } from '../../../../shared/adapters/registry.ts';
 import type { Op } from '../../../../shared/model/op/op.ts';
@@ -30,7 +30,7 @@ export const parentCases: readonly Case[] = [
       await first.run();
       await simulator.rest();
       const missing = [theirs, 'https://a.example', 'https://b.example'].filter((one) => !list.items().includes(one));
-      if (missing.length > 0) throw new Error(`I3: the run is over, and a second apply would write again what is gone from the list: ${missing.join()}`);
+      if (missing.length > 0) throw new Error(`I3: items are missing from the list after the run: ${missing.join()}`);
     },
   },
 ];

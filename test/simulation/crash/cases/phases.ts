@@ -1,4 +1,4 @@
-/** How a phase begins, goes on and ends (P1.5, P2): items, swap, queue; the tail of each line; rounds. */
+/** Crashes and races at phase and round transitions (P1.5, P2). */
 import { thingsAt } from '../story.ts';
 import { deletesOpenWork, posts, writes, writesResult } from './calls.ts';
 import type { Case } from './case.ts';
@@ -27,7 +27,7 @@ const waiting = [
 export const phaseCases: readonly Case[] = [
   {
     id: 'crash-after-line-result',
-    name: 'a worker dies between the result of its line and what follows from it',
+    name: 'a worker crashes between writing its result and releasing its dependents',
     source: 'm3-phase 3-a, combined exec EM tail not repeated',
     guards: ['I11'],
     async play(simulator) {
@@ -39,7 +39,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'late-dependency-removal',
-    name: 'a worker takes its line out of the set of a line that is over, and dies before it says so; its message was acknowledged by another',
+    name: 'a worker unblocks a dependent and crashes before queuing it, after a duplicate acknowledged its message',
     source: 'm3-phase 3-b',
     guards: ['I11'],
     async play(simulator) {
@@ -56,7 +56,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'concurrent-dependency-removal',
-    name: 'of the two lines that a third waits for both are at their tails at once, and the one that empties its set dies',
+    name: 'two dependencies finish at once, and the one that unblocks the dependent crashes',
     source: 'm3-phase 3-h',
     guards: ['I11'],
     async play(simulator) {
@@ -72,7 +72,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'crash-before-queueing-lines',
-    name: 'the step that begins a phase dies right after the swap, before it queues what is ready',
+    name: 'a step changes the phase and crashes before queuing the ready lines',
     source: 'm3-phase 3-c, 3-g',
     guards: ['I11'],
     async play(simulator) {
@@ -99,7 +99,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'late-step-during-line',
-    name: 'a step that put no item yet goes on when its claim is over, and a line of its phase is at work',
+    name: 'a step resumes writing items after its claim expired, while a line is running',
     source: 'combined exec ET 6',
     guards: ['I9', 'I11'],
     async play(simulator) {
@@ -120,7 +120,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'lease-lost-entering-phase',
-    name: 'a run’s lease runs out while it begins its phase, and another run has it, ends, and gives it back before a line comes',
+    name: 'a lease expires as a phase starts, and another run takes and releases it before the first line',
     source: 'combined exec ET 4',
     guards: ['I8', 'I9'],
     async play(simulator) {
@@ -138,7 +138,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'crash-entering-rollback',
-    name: 'the step that begins the rollback dies right after the swap',
+    name: 'a step crashes right after starting the rollback',
     source: 'm3-phase 3-c, combined exec EM phase swap before the items',
     guards: ['I2', 'I11'],
     async play(simulator) {
@@ -152,7 +152,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'early-phase-end',
-    name: 'the end of a phase is told while its lines are at work, again and again',
+    name: 'the end of a phase is signalled repeatedly while its lines are running',
     source: 'm3-phase 3-i',
     guards: ['I9', 'I10', 'I11'],
     async play(simulator) {
@@ -169,7 +169,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'simple-rollback',
-    name: 'one line is made, another is refused, and what was made is taken back',
+    name: 'one line is created, another fails, and the run rolls back',
     source: 'combined exec ET 1',
     guards: ['I2'],
     async play(simulator) {
@@ -179,7 +179,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'follow-up-from-previous-round',
-    name: 'a worker of one round is at its tail when its line is at work in the next',
+    name: 'a worker from one round finishes while its line is running in the next',
     source: 'm3-phase 3-k, 3-l, 3-m',
     guards: ['I9', 'I11'],
     async play(simulator) {
@@ -199,7 +199,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'crash-after-new-round',
-    name: 'the step that raises the round dies before it queues the next one, and its own message says the round before',
+    name: 'a step starts a new round and crashes, and its retried message names the old round',
     source: 'combined gated GT 1',
     guards: ['I11'],
     async play(simulator) {
@@ -215,7 +215,7 @@ export const phaseCases: readonly Case[] = [
   },
   {
     id: 'second-round-rollback',
-    name: 'a line of the second round is refused: what the first one made is taken back, too',
+    name: 'a failure in the second round also rolls back the first',
     source: 'findings 13, protocol P4 (rollback over rounds)',
     guards: ['I2'],
     async play(simulator) {

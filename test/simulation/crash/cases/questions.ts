@@ -1,4 +1,4 @@
-/** What binds a question to what was planned, and a run to a person's stop (P7). */
+/** Approval requests must match the planned state and respect cancellation (P7). */
 import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { runsOf } from '../../property/stage.ts';
 import type { Simulator } from '../simulator.ts';
@@ -16,7 +16,7 @@ async function released(simulator: Simulator): Promise<void> {
 export const questionCases: readonly Case[] = [
   {
     id: 'cancel-while-stale',
-    name: 'somebody cancels a run in the moment in which it is found stale',
+    name: 'a run is cancelled just as it is found stale',
     source: 'combined gated GT 3b',
     guards: ['I12'],
     async play(simulator) {
@@ -31,19 +31,19 @@ export const questionCases: readonly Case[] = [
         await cancelRun({ ...simulator.bench.world(), table: simulator.bench.memory.table, queues: simulator.bench.queues.queues }, run, { name: 'olga' });
       await worker.run();
       await simulator.rest();
-      if (runsOf(simulator.bench).some(({ phase }) => phase === 'awaiting')) throw new Error('I12: a run that was cancelled asks again');
+      if (runsOf(simulator.bench).some(({ phase }) => phase === 'awaiting')) throw new Error('I12: a cancelled run requested approval again');
     },
   },
   {
     id: 'release-during-planning',
-    name: 'somebody else releases between what a plan reads of a line and what is asked about it',
+    name: 'another run writes between planning a line and requesting approval',
     source: 'm4-approval 4-g, combined gated GM ledger read last, combined gated GM guard does not compare the state digest',
     guards: ['I12'],
     async play(simulator) {
       const { bench } = simulator;
       await released(simulator);
       const worker = await untilAbout(simulator, 'objects.get /state-');
-      // Another run of the scope writes down that it made of b what it is now.
+      // Simulate another run recording its change to b.
       const found = bench.memory.items().find(({ sk, pk }) => sk === 'LEDGER#b' && pk.includes('production'));
       if (found) await bench.memory.table.write({ pk: found.pk, sk: found.sk }, { set: { version: 'of another run' } }, { is: 'always' });
       await worker.run();
@@ -52,7 +52,7 @@ export const questionCases: readonly Case[] = [
       await simulator.rest();
       const run = newest(simulator);
       const asked = bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
-      if (asked < 2) throw new Error('I12: what had moved since it was planned was applied without another question');
+      if (asked < 2) throw new Error('I12: a stale plan was applied without a new approval');
       await approveAll(simulator);
     },
   },

@@ -1,4 +1,4 @@
-/** A settle that comes late to what it stores (P5): the chain has no gap, and nothing goes back. */
+/** Delayed finalization must not break the receipt chain or overwrite newer state (P5). */
 import { repository } from '../../../support/ports/workbench.ts';
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
@@ -9,7 +9,7 @@ import { deliverDue, deliverUntil, isOfRun, line, open, pastLease } from './deli
 
 const latest = `receipts/${repository.id}/main/preview/pr-7/latest.json`;
 
-/** The first commit's settle stands at a call, its lease runs out, the second commit is released to its end, and the settle goes on. */
+/** Pauses the first commit's finalization at a call, releases a second commit, then resumes. */
 function overtakenAt(id: string, name: string, source: string, at: Parameters<Awaited<ReturnType<Simulator['take']>>['until']>[0]): Case {
   return {
     id,
@@ -41,15 +41,15 @@ function overtakenAt(id: string, name: string, source: string, at: Parameters<Aw
 export const receiptCases: readonly Case[] = [
   overtakenAt(
     'late-receipt',
-    'a settle comes late to its own receipt',
+    'finalization is delayed before storing its receipt',
     'm7-small 7b-5, findings 20',
     ({ port, method, about }) => port === 'objects' && method === 'put' && !about.includes('latest.json'),
   ),
   overtakenAt(
     'late-receipt-link',
-    'a settle comes late to the newest receipt',
+    'finalization is delayed before linking its receipt',
     'm7-small 7b-2, 7b-3, 7b-4, findings 20',
     ({ port, method, about }) => port === 'objects' && method === 'put' && about.includes('latest.json'),
   ),
-  overtakenAt('late-head-write', 'a settle comes late to the head', 'm7-small 7b-1, 7b-6, findings 20', writes('HEAD', '"history"')),
+  overtakenAt('late-head-write', 'finalization is delayed before writing the head', 'm7-small 7b-1, 7b-6, findings 20', writes('HEAD', '"history"')),
 ];

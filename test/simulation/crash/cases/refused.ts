@@ -1,4 +1,4 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 
-/** A provider's plain no. */
+/** A permanent provider error. */
 export const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The provider refuses this.' });

@@ -1,4 +1,4 @@
-/** A run that people approved and that was found stale in the middle of its work: its rounds, and what is taken back of them (P2, P4, P7). */
+/** Rounds and rollback of an approved run that goes stale partway (P2, P4, P7). */
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { type Mail, receives } from '../../../support/ports/redelivery.ts';
 import { commitOf, planOf, planPath } from '../../../support/ports/workbench.ts';
@@ -11,13 +11,12 @@ import type { Case } from './case.ts';
 import { control, deliverDue, deliverUntil, line, pastLease, untilAbout } from './deliveries.ts';
 import { refused } from './refused.ts';
 
-/** What production is to be: `a` is new, and `b` was there with another value. */
+/** Creates `a` and updates `b`. */
 const next = [
   { id: 'a', things: { a: '1' } },
   { id: 'b', things: { b: '3' } },
 ];
 
-/** Production has `b`; a release that makes `a` too is asked about. */
 async function asked(simulator: Simulator): Promise<Run> {
   await inProduction(simulator, [{ id: 'b', things: { b: '1' } }]);
   await pushed(simulator, 'two', next);
@@ -25,7 +24,7 @@ async function asked(simulator: Simulator): Promise<Run> {
   return newest(simulator) as Run;
 }
 
-/** It is approved, makes `a`, and finds that somebody has taken `b` away: its round is over. The step that plans again has not come. */
+/** Approves the run, which creates `a` and finds `b` deleted. Stops before replanning. */
 async function stale(simulator: Simulator): Promise<Run> {
   const run = await asked(simulator);
   await simulator.click(approve);
@@ -37,7 +36,7 @@ async function stale(simulator: Simulator): Promise<Run> {
 
 const now = (simulator: Simulator, { id }: Pick<Run, 'id'>): Run => runsOf(simulator.bench).find((run) => run.id === id) as Run;
 
-/** It has asked again, and is approved again, up to the message of this line. */
+/** Replans and approves the second round. */
 async function secondRound(simulator: Simulator): Promise<Run> {
   const run = await stale(simulator);
   await simulator.rest();
@@ -56,21 +55,20 @@ function mustEnd(simulator: Simulator, of: Pick<Run, 'id'>, outcome: Run['outcom
 export const roundCases: readonly Case[] = [
   {
     id: 'stale-without-execution',
-    name: 'a line finds its round stale, and nobody waits for the run any more: whoever asks again has an execution of its own',
+    name: 'a round goes stale after its execution ended, so the new request needs a new execution',
     source: 'combined gated GT 2',
     guards: ['I11'],
     async play(simulator) {
       const run = await stale(simulator);
       await simulator.rest();
-      if (simulator.bench.states.open.size !== 1)
-        throw new Error(`I11: a question is open, and ${simulator.bench.states.open.size} executions wait for its answer`);
+      if (simulator.bench.states.open.size !== 1) throw new Error(`I11: ${simulator.bench.states.open.size} executions are waiting for one approval request`);
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I11');
     },
   },
   {
     id: 'old-stale-record',
-    name: 'what stopped the first round stands in the table while the second one is applied',
+    name: 'the stale record of the first round does not stop the second',
     source: 'combined gated GT 3',
     guards: ['I12'],
     async play(simulator) {
@@ -78,12 +76,12 @@ export const roundCases: readonly Case[] = [
       await simulator.rest();
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I12');
-      if (questionsOf(simulator, run) !== 2) throw new Error(`I12: ${questionsOf(simulator, run)} questions for one stop`);
+      if (questionsOf(simulator, run) !== 2) throw new Error(`I12: ${questionsOf(simulator, run)} approval requests for one stale plan`);
     },
   },
   {
     id: 'superseded-before-token',
-    name: 'another run takes the place of one that asks, before the token of its question is stored',
+    name: 'a run is superseded before its task token is stored',
     source: 'combined gated GT 4, GT 4b',
     guards: ['I11'],
     async play(simulator) {
@@ -100,7 +98,7 @@ export const roundCases: readonly Case[] = [
   },
   {
     id: 'request-expires',
-    name: 'nobody answers until the question has run out',
+    name: 'an approval request expires without a decision',
     source: 'combined gated GT 5',
     guards: ['I11'],
     async play(simulator) {
@@ -112,7 +110,7 @@ export const roundCases: readonly Case[] = [
   },
   {
     id: 'task-tokens-out-of-order',
-    name: 'the state that asks was entered twice, and the earlier entry’s message is delivered last',
+    name: 'the approval state is entered twice, and the earlier message arrives last',
     source: 'combined gated GT 6',
     guards: ['I11'],
     async play(simulator) {
@@ -125,12 +123,12 @@ export const roundCases: readonly Case[] = [
       await simulator.click(approve);
       await simulator.quiet();
       mustEnd(simulator, newest(simulator) as Run, 'complete', 'I11');
-      if (simulator.bench.states.open.size > 0) throw new Error('I11: the run is over, and an execution waits for its answer');
+      if (simulator.bench.states.open.size > 0) throw new Error('I11: the run has ended, but an execution is still waiting');
     },
   },
   {
     id: 'approved-second-round-rollback',
-    name: 'a line of the second round is refused: what the first one made, and nobody has since, is taken back',
+    name: 'a failure in the second approved round rolls back the first',
     source: 'combined gated GT 7b',
     guards: ['I2'],
     async play(simulator) {
@@ -143,14 +141,14 @@ export const roundCases: readonly Case[] = [
   },
   {
     id: 'other-run-between-rounds',
-    name: 'another run settles between two rounds of a run, and the second of them is refused',
+    name: 'another run is finalized between two rounds, and the second round fails',
     source: 'combined gated GT 7',
     guards: ['I5'],
     async play(simulator) {
       const run = await stale(simulator);
       await (await untilAbout(simulator, ({ port, about }) => port === 'machine' && about.includes('"replan"'))).run();
       simulator.bench.clock.advance(1000);
-      // What somebody else has released is there already: their run asks nobody, takes nobody's place, and reports what is there as managed.
+      // This run changes nothing, so it needs no approval and supersedes no run, but it reports the resources as managed.
       const { bench } = simulator;
       bench.code.commit(commitOf('three'), planPath, planOf([{ id: 'a', things: { a: '1' } }]));
       const by = await bench.command({ commit: 'three', environment: 'production', scope: 'main', branch: 'main', options: { busy: 'wait' } });
@@ -165,7 +163,7 @@ export const roundCases: readonly Case[] = [
   },
   {
     id: 'later-round-dead-lettered',
-    name: 'the step after the last line of a later round dies as often as its queue allows',
+    name: 'the final step of a later round is dead-lettered',
     source: 'combined gated GT 8',
     guards: ['I2', 'I11'],
     async play(simulator) {
@@ -180,7 +178,7 @@ export const roundCases: readonly Case[] = [
   },
   {
     id: 'replan-step-crash',
-    name: 'the step that is told to plan again dies once it has noted that, and its message comes again',
+    name: 'the replan step crashes after recording the new round and is retried',
     source: 'combined gated GT 9',
     guards: ['I12'],
     async play(simulator) {
@@ -192,12 +190,12 @@ export const roundCases: readonly Case[] = [
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I12');
       if (now(simulator, run).round !== 2) throw new Error(`I12: round ${now(simulator, run).round} after one stop`);
-      if (questionsOf(simulator, run) !== 2) throw new Error(`I12: ${questionsOf(simulator, run)} questions for one stop`);
+      if (questionsOf(simulator, run) !== 2) throw new Error(`I12: ${questionsOf(simulator, run)} approval requests for one stale plan`);
     },
   },
   {
     id: 'lease-lost-after-approval',
-    name: 'a run’s lease runs out between its guard’s judgement and its lines, and another run has it, changes the ledger and gives it back',
+    name: 'a lease expires after the approval check, and another run changes the ledger and releases it',
     source: 'combined gated GT 10',
     guards: ['I12'],
     async play(simulator) {
@@ -206,7 +204,7 @@ export const roundCases: readonly Case[] = [
       const guarding = await untilAbout(simulator, writes('META', '"honoured"'));
       await guarding.run();
       simulator.bench.clock.advance(pastLease);
-      // Nothing of it is in the way of what was approved, but the ledger is not what it was.
+      // Changes the ledger without conflicting with the approved effects.
       await pushed(simulator, 'three', [
         { id: 'b', things: { b: '1' } },
         { id: 'c', things: { c: '1' } },

@@ -1,4 +1,4 @@
-/** What stops a run, and what a stop leaves alone (P1): failures, dead letters, dependencies that did not end well. */
+/** How failures, dead letters and failed dependencies stop a run (P1). */
 import { type Mail, receives } from '../../../support/ports/redelivery.ts';
 import type { Simulator } from '../simulator.ts';
 import { thingsAt } from '../story.ts';
@@ -15,7 +15,7 @@ const chain = [
 export const stopCases: readonly Case[] = [
   {
     id: 'rollback-with-stop-flag',
-    name: 'the last line of a chain is refused, and the rollback begins while the stop is still written down',
+    name: 'the last line fails, and the rollback runs although the run is marked as stopping',
     source: 'combined exec ET 3',
     guards: ['I2'],
     async play(simulator) {
@@ -25,7 +25,7 @@ export const stopCases: readonly Case[] = [
   },
   {
     id: 'last-step-dead-lettered',
-    name: 'the step after the last line dies as often as its queue allows',
+    name: 'the step after the last line is dead-lettered',
     source: 'combined exec ET 5',
     guards: ['I2', 'I11'],
     async play(simulator) {
@@ -40,7 +40,7 @@ export const stopCases: readonly Case[] = [
   },
   {
     id: 'dependency-fails-before-stop',
-    name: 'the line that a waiting one needs fails, and the schedule takes it out of its set before the stop is written',
+    name: 'a dependency fails, and the sweep unblocks its dependent before the stop is recorded',
     source: 'combined exec ET 2',
     guards: ['I2'],
     async play(simulator) {
@@ -57,25 +57,25 @@ export const stopCases: readonly Case[] = [
   },
   {
     id: 'dependency-fails-in-destroy',
-    name: 'the line that a waiting one needs is refused in a destroy, which stops nothing by itself',
+    name: 'a dependency fails during a destroy, which does not stop the run',
     source: 'combined exec ET 2b, ET 2c, findings 12',
     guards: ['I8'],
     async play(simulator) {
       const { bench } = simulator;
       await open(simulator, chain);
       await simulator.rest();
-      // What lives in another thing can be deleted as long as that one is there.
+      // A nested resource can be deleted only while its parent exists.
       refuse(simulator, 'DELETE', 'b');
       bench.provider.faults.fail(({ method, name }) => method === 'DELETE' && name === 'b' && !bench.provider.find('a'), refused, Number.POSITIVE_INFINITY);
       await close(simulator);
       await simulator.rest();
       const left = thingsAt(bench);
-      if (left.length > 0) throw new Error(`I8: the pull request is closed, and ${left.join()} can never be deleted: what it stands on went first`);
+      if (left.length > 0) throw new Error(`I8: ${left.join()} can never be deleted, because its parent was deleted first`);
     },
   },
   {
     id: 'dead-letter-during-line',
-    name: 'a message of a line is a dead letter while another worker is at the line',
+    name: 'a line message is dead-lettered while another worker is running the line',
     source: 'm3-phase 3-n, 3-o, 3-p',
     guards: ['I2', 'I11'],
     async play(simulator) {
@@ -85,13 +85,13 @@ export const stopCases: readonly Case[] = [
       await worker.until(posts('a'));
       if (mail) simulator.again({ ...mail, received: 0, dead: true } as Mail);
       await deliverDue(simulator);
-      if (lineOf(simulator, 'a')?.['result'] !== undefined) throw new Error('I11: a dead letter failed a line that a worker is at');
+      if (lineOf(simulator, 'a')?.['result'] !== undefined) throw new Error('I11: a dead letter failed a running line');
       await worker.run();
     },
   },
   {
     id: 'dead-letter-handler-crash',
-    name: 'a line dies as often as its queue allows, and the handler of dead letters dies before it says so',
+    name: 'a line is dead-lettered, and the dead-letter handler crashes before reporting it',
     source: 'm3-phase 3-n, 3-p',
     guards: ['I2', 'I11'],
     async play(simulator) {
@@ -105,7 +105,7 @@ export const stopCases: readonly Case[] = [
   },
   {
     id: 'dependency-fails-in-rollback',
-    name: 'a line of the rollback is refused: what it stands on stays, and both are named',
+    name: 'a rollback line fails, so its dependency stays and both are reported',
     source: 'combined exec ET 2c',
     guards: ['I2', 'I8'],
     async play(simulator) {
@@ -128,7 +128,6 @@ function refuse({ bench }: Simulator, method: 'POST' | 'DELETE', thing: string):
 
 const lineOf = ({ bench }: Simulator, id: string) => bench.memory.items().find(({ sk }) => sk === `LINE#${id}`);
 
-/** The run's own message, until it is a dead letter. */
 async function dieToTheEnd(simulator: Simulator): Promise<void> {
   const isAlive = control();
   for (;;) {

@@ -1,4 +1,4 @@
-/** Who waits for a lease, or for an event, and hears of it (P3, P5). */
+/** Waking runs that wait for a lease or an event (P3, P5). */
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
 import { newest } from '../story.ts';
@@ -13,7 +13,7 @@ const afterDeployment = [
   { id: 'w', depends_on: ['a'], things: { w: { from: 'a.url' } } },
 ];
 
-/** The second commit's run, standing right before it notes that it waits for the lease of the first's. */
+/** Pauses the second commit's run just before it registers as waiting for the lease. */
 async function aboutToWait(simulator: Simulator) {
   simulator.bench.clock.advance(1_000);
   simulator.bench.pull(7, 'two', two);
@@ -23,7 +23,7 @@ async function aboutToWait(simulator: Simulator) {
   return waiter;
 }
 
-/** Nobody who could go on stands still until a timer rings: a bound of no time at all (I11). */
+/** A run that can proceed must be woken at once, not by a timer (I11). */
 function judgeWoken(simulator: Simulator): void {
   const run = newest(simulator);
   const next = simulator.bench.queues.nextAt();
@@ -36,7 +36,7 @@ function judgeWoken(simulator: Simulator): void {
 export const waitingCases: readonly Case[] = [
   {
     id: 'release-before-wait',
-    name: 'the lease is given back between a run’s try and its note that it waits',
+    name: 'the lease is released just before a run registers as waiting',
     source: 'm6-wakeup 6-a, 6-b, findings 24',
     guards: ['I11'],
     async play(simulator) {
@@ -53,7 +53,7 @@ export const waitingCases: readonly Case[] = [
   },
   {
     id: 'wait-before-release',
-    name: 'a run notes that it waits right before the lease is given back',
+    name: 'the lease is released just after a run registers as waiting',
     source: 'm6-wakeup 6-c, 6-d',
     guards: ['I11'],
     async play(simulator) {
@@ -72,7 +72,7 @@ export const waitingCases: readonly Case[] = [
   },
   {
     id: 'deployment-before-wait',
-    name: 'a deployment is ready before its run says that it waits for it',
+    name: 'a deployment is ready before its run registers as waiting',
     source: 'm6-wakeup 6-e, 6-f, findings 25',
     guards: ['I11'],
     async play(simulator) {
@@ -91,7 +91,7 @@ export const waitingCases: readonly Case[] = [
   },
   {
     id: 'crash-after-deployment-note',
-    name: 'a deployment is noted, and whoever has it dies before it wakes the run that waits',
+    name: 'a step records a deployment and crashes before waking the run',
     source: 'm6-wakeup 6-f',
     guards: ['I11'],
     async play(simulator) {

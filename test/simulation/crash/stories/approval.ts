@@ -1,4 +1,3 @@
-/** A release in production: asked in Slack, approved, found stale, asked and approved again. */
 import { policyPath } from '../../../../shared/policy/policy-file.ts';
 import { askInSlack } from '../../../support/ports/in-slack.ts';
 import { commitOf, planOf, planPath, repository } from '../../../support/ports/workbench.ts';
@@ -7,7 +6,7 @@ import { pushHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
 import { approveAll, newest, type Story } from '../story.ts';
 
-/** What is in production, and what a release then changes of it. */
+/** The plans before and after the release. */
 export const first = [
   { id: 'a', things: { a: '1' } },
   { id: 'b', things: { b: '1' } },
@@ -17,7 +16,7 @@ export const next = [
   { id: 'b', things: { b: '3' }, depends_on: ['a'] },
 ];
 
-/** A commit with this plan becomes the tip of the default branch, beside the policy that stands there. Nobody is told. */
+/** Commits a plan and the policy to the default branch without sending a webhook. */
 export async function commitTo(simulator: Simulator, commit: string, changes: readonly object[]): Promise<void> {
   const { bench } = simulator;
   askInSlack(bench);
@@ -27,13 +26,13 @@ export async function commitTo(simulator: Simulator, commit: string, changes: re
   bench.code.tips.set(repository.defaultBranch, commitOf(commit));
 }
 
-/** And GitHub tells of it. */
+/** Like {@link commitTo}, with the webhook. */
 export async function pushed(simulator: Simulator, commit: string, changes: readonly object[]): Promise<void> {
   await commitTo(simulator, commit, changes);
   await simulator.hook(pushHook(commit));
 }
 
-/** The first commit of a case or story is in production. */
+/** Applies the first commit in production. */
 export async function inProduction(simulator: Simulator, changes: readonly object[]): Promise<void> {
   await pushed(simulator, 'one', changes);
   await simulator.rest();
@@ -43,7 +42,7 @@ export async function inProduction(simulator: Simulator, changes: readonly objec
 
 export const approval: Story = {
   name: 'approval',
-  about: 'A push to production is asked about in Slack, approved, found stale because somebody moved the world, asked about and approved again.',
+  about: 'A push to production is approved in Slack, goes stale after an outside change, and is approved again.',
   async overtake(simulator) {
     simulator.bench.clock.advance(1000);
     await pushed(simulator, 'three', next);
@@ -61,10 +60,10 @@ export const approval: Story = {
     const asked = simulator.bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
     const values = simulator.bench.provider.names().join();
     const ended = run?.outcome === 'complete' || overtaken ? [] : [`I11: the run ended ${run?.outcome} in ${run?.phase}`];
-    if (mayFail) return runsOf(simulator.bench).some(({ phase }) => phase === 'awaiting') ? ['I11: somebody is asked still'] : [];
+    if (mayFail) return runsOf(simulator.bench).some(({ phase }) => phase === 'awaiting') ? ['I11: a run is still waiting for approval'] : [];
     return [
       ...ended,
-      ...(asked === 2 || overtaken ? [] : [`I12: ${asked} questions for one stop`]),
+      ...(asked === 2 || overtaken ? [] : [`I12: ${asked} approval requests for one stale plan`]),
       ...(values === 'a=2,b=3' ? [] : [`I7: approved, and there is ${values}`]),
     ];
   },

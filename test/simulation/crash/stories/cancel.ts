@@ -1,4 +1,4 @@
-/** A run that somebody stops in its middle, by a comment on the pull request (P1). */
+/** Cancelling a running apply with a pull request comment (P1). */
 import { runsOf } from '../../property/stage.ts';
 import { commentHook, pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
@@ -6,7 +6,7 @@ import { type Story, turn } from '../story.ts';
 
 const where = { pull: 7, commit: 'one', things: ['a', 'b', 'c'] };
 
-/** The second line is at it for a while: its provider says a few times that it is not there yet. */
+/** The second line needs several polls to finish. */
 const lines = [
   { id: 'a', things: { a: '1' } },
   { id: 'b', things: { b: '1' }, busy: 3, depends_on: ['a'] },
@@ -19,7 +19,7 @@ const isMaking = ({ sent }: Simulator): boolean => sent.some(({ method, name, do
 
 export const cancel: Story = {
   name: 'cancel',
-  about: 'Somebody cancels a run whose second line is being made: that is finished, the third never begins, and the next release makes it.',
+  about: 'A run is cancelled during its second line: that line finishes, and the third waits for the next release.',
   overtake: (simulator) => turn(simulator, where),
   async before({ bench }) {
     bench.code.people.set('mona', 'write');
@@ -32,7 +32,7 @@ export const cancel: Story = {
     const run = runsOf(bench)[0]?.id.slice(0, 12) ?? 'none';
     const body = `/lockkeeper cancel ${run}`;
     bench.code.written.set(comment, { login: 'mona', body });
-    // The provider takes its time: whoever looks after the comment comes first, and is tried again before the line goes on.
+    // Hold line messages so that the comment, and any retry of it, is processed first.
     simulator.hold = ({ queue }) => queue === 'lines';
     await simulator.hook(commentHook(7, comment, body));
     await simulator.rest();
@@ -40,10 +40,10 @@ export const cancel: Story = {
   after({ bench }, { mayFail, fault, overtaken }) {
     const run = runsOf(bench)[0];
     const made = bench.provider.names().join();
-    // Whoever overtook it has closed the pull request.
+    // The overtaking run closed the pull request.
     if (overtaken) return made === '' ? [] : [`I8: the pull request is closed, and there is ${made}`];
     if (mayFail && run?.outcome !== 'cancelled') return [];
-    // GitHub, or whoever stood still, has told of it when all was over.
+    // The fault delayed the comment until the run had ended.
     const tooLate = fault !== undefined && run?.stopping === undefined && run?.outcome === 'complete';
     if (tooLate) return made === 'a=1,b=1,c=1' ? [] : [`I2: a run that ended complete has made ${made}`];
     return [

@@ -1,4 +1,4 @@
-/** Parts of one object that lines of two scopes write (P3): under its lock, one at a time. */
+/** Lines in two scopes write to one parent object under its lock (P3). */
 import { listItem } from '../../../../shared/adapters/http-api/list-item/list-item.ts';
 import { createRegistry } from '../../../../shared/adapters/registry.ts';
 import type { Op } from '../../../../shared/model/op/op.ts';
@@ -16,12 +16,12 @@ const other = { pull: 8, commit: 'other' };
 const lineOf = (origin: string): string => /^https:\/\/(\w+)\.example$/.exec(origin)?.[1] ?? '?';
 const providers = { http: { login: { base_url: 'https://api.login.example' } } };
 
-/** The list of the world that is being made, and those of the worlds that are being told in. */
+/** The list for the simulator being created. */
 let made: SharedList | undefined;
 const told = new WeakMap<Simulator, { readonly list: SharedList; readonly unlocked: string[]; writes?: number }>();
 const known = (simulator: Simulator) => told.get(simulator) as NonNullable<ReturnType<typeof told.get>>;
 
-/** Whoever writes the object has its lock: it is one attempt's at the line whose part is written. */
+/** Checks that each write is made by the line that holds the lock. */
 function watchLock(simulator: Simulator, list: SharedList): void {
   const unlocked: string[] = [];
   told.set(simulator, { list, unlocked });
@@ -41,7 +41,7 @@ const listed = (simulator: Simulator, wanted: readonly string[]): string[] => {
 
 export const parents: Story = {
   name: 'parents',
-  about: 'Two lines of a pull request write their parts of one list while another pull request is closed and its part of it goes.',
+  about: 'Two lines add items to a list while another pull request removes its own.',
   world() {
     made = sharedList();
     return { registry: createRegistry([listItem as Op]), provider: made.http };
@@ -67,7 +67,7 @@ export const parents: Story = {
   },
   after(simulator, befallen) {
     const self = known(simulator);
-    // Whoever overtook it has closed the pull request, where that was opened by then.
+    // The overtaking run closed the pull request, if it was open by then.
     if (simulator.bench.code.pulls.get(7)?.open === false) return listed(simulator, [theirs]);
     if (befallen.mayFail) return isComplete(simulator, befallen);
     self.writes = self.list.writes();

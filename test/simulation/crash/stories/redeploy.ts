@@ -1,4 +1,4 @@
-/** What is written and has to be deployed anew, once for all lines of a batch (P8). */
+/** One redeploy per batch of lines (P8). */
 import { z } from 'zod';
 import type { Op, OpCall, OpRegistry, RedeployOp } from '../../../../shared/model/op/op.ts';
 import { exampleRegistry } from '../../../support/ports/example-op.ts';
@@ -14,7 +14,7 @@ const site = 'site';
 const buildsOf = async ({ http, context }: OpCall): Promise<Build[]> =>
   (await http.send({ method: 'GET', path: 'builds', answer: z.array(build) })).filter(({ sha }) => sha === context.sha);
 
-/** A build has the values that it was made with: the provider itself says whether the newest one has those that there are. */
+/** A redeploy op whose builds capture the current values. */
 const deployed: RedeployOp = {
   group: () => site,
   async run(written, _group, call) {
@@ -42,14 +42,14 @@ export const registry: OpRegistry = {
 
 const where = { pull: 7, commit: 'two', things: ['a', 'b', 'c'] };
 
-/** What is deployed of the commit has what there is, and nothing says that it has not. */
+/** Checks that the latest build has the current values and that no redeploy is due. */
 export function deployedAsWritten({ bench }: Simulator): string[] {
   const newest = bench.provider.builds.at(-1)?.values ?? {};
   const stale = bench.provider.things().filter(({ name, value }) => newest[name] !== value);
   const marked = entriesIn(bench).filter(({ redeployDue }) => redeployDue !== undefined);
   return [
     ...stale.map(({ name, value }) => `P8: ${name}=${value} is written, and what is deployed last has ${newest[name]}`),
-    ...marked.map(({ key }) => `P8: ${key} says still that it has to be deployed`),
+    ...marked.map(({ key }) => `P8: ${key} is still marked for redeploy`),
   ];
 }
 
@@ -57,7 +57,7 @@ const beforehand = new WeakMap<Simulator, number>();
 
 export const redeploy: Story = {
   name: 'redeploy',
-  about: 'Two lines write what is then deployed once for both, and a third takes what that deployment gives, and is deployed after it.',
+  about: 'Two lines share a redeploy, and a third uses its output and needs a second one.',
   world: () => ({ registry }),
   overtake: (simulator) => turn(simulator, where),
   async before(simulator) {

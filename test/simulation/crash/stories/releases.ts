@@ -1,11 +1,11 @@
-/** A pull request's releases: made, changed, failed, taken down. */
+/** Pull request scenarios: create, update, roll back and destroy. */
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { secrets } from '../../property/plan.ts';
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
 import { type Befallen, close, gone, newest, type Story, thingsAt, turn } from '../story.ts';
 
-/** Eight lines: a chain of three, one that takes from two, and some that stand alone. */
+/** Eight lines: a chain of three, one with two dependencies, and some independent ones. */
 const eight = [
   { id: 'a', things: { a: '1' } },
   { id: 'b', things: { b: { from: 'a.id' } } },
@@ -33,7 +33,7 @@ const changed = [
 
 const where = { pull: 7, commit: 'one' };
 
-/** The first commit is applied, and nothing befalls. */
+/** Applies the first commit without faults. */
 export const applied =
   (changes: readonly object[], commit = 'one') =>
   async (simulator: Simulator): Promise<void> => {
@@ -44,7 +44,7 @@ export const applied =
     simulator.bench.clock.advance(1000);
   };
 
-/** The run that began last is complete, unless what befell may fail it; of one that overtook it the ending tells. */
+/** Checks that the newest run completed, unless the fault may fail it or it was overtaken. */
 export const isComplete = (simulator: Simulator, { mayFail, overtaken }: Befallen): string[] => {
   const run = newest(simulator);
   return run?.outcome === 'complete' || mayFail || overtaken ? [] : [`I11: the run ended ${run?.outcome} in ${run?.phase}, and nothing had failed for good`];
@@ -52,7 +52,7 @@ export const isComplete = (simulator: Simulator, { mayFail, overtaken }: Befalle
 
 export const firstApply: Story = {
   name: 'first-apply',
-  about: 'A pull request is opened: eight lines, a chain of three among them, are made.',
+  about: 'A pull request is opened and creates eight lines, including a chain of three.',
   play: applied(eight),
   overtake: (simulator) => turn(simulator, where),
   after: isComplete,
@@ -61,7 +61,7 @@ export const firstApply: Story = {
 
 export const update: Story = {
   name: 'update',
-  about: 'A commit changes two values and what is taken from one of them.',
+  about: 'A commit changes two values and a line that uses one of them.',
   overtake: (simulator) => turn(simulator, { pull: 7, commit: 'two' }),
   before: applied(three),
   async play(simulator) {
@@ -71,7 +71,7 @@ export const update: Story = {
   },
   after(simulator, befallen) {
     const values = simulator.bench.provider.names().join();
-    // Whoever overtook it has closed the pull request.
+    // The overtaking run closed the pull request.
     const isThere = befallen.overtaken ? values === '' : befallen.mayFail || values === 'a=2,b=2,c=3,cc=1';
     return [...isComplete(simulator, befallen), ...(isThere ? [] : [`I2: the update left ${values}`])];
   },
@@ -80,7 +80,7 @@ export const update: Story = {
 
 export const again: Story = {
   name: 'again',
-  about: 'A release is told of once more, and nothing has changed: nothing is written.',
+  about: 'An unchanged release is repeated and writes nothing.',
   overtake: (simulator) => turn(simulator, where),
   async before(simulator) {
     await applied(three)(simulator);
@@ -97,14 +97,14 @@ export const again: Story = {
   where: { ...where, things: threeThings },
 };
 
-/** How much had been sent when it began. */
+/** The number of provider writes before the scenario started. */
 const begun = new WeakMap<Simulator, number>();
 
 const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The provider refuses this.' });
 
 export const rollback: Story = {
   name: 'rollback',
-  about: 'The last line of a chain is refused: what the run made is taken back, what it changed is put back or named.',
+  about: 'The last line of a chain fails: creates are rolled back, and updates are restored or reported.',
   overtake: (simulator) => turn(simulator, { pull: 7, commit: 'two' }),
   before: applied([{ id: 'kept', things: { kept: '1' } }]),
   async play(simulator) {
@@ -129,7 +129,7 @@ export const rollback: Story = {
       ...(left === (overtaken ? '' : 'kept') || mayFail ? [] : [`I2: the rollback left ${left}`]),
     ];
     if (overtaken || wrong.length > 0) return wrong;
-    // Taken down as it is, and opened again.
+    // Destroy the failed release, then reopen the pull request.
     const here = { pull: 7, commit: 'two' };
     await close(simulator, here);
     await simulator.rest();
@@ -141,7 +141,7 @@ export const rollback: Story = {
   where: { pull: 7, commit: 'two', things: ['beside', 'kept', 'made', 'more', 'never'] },
 };
 
-/** Longer than a third of a lease's time to live for every few lines: whoever works renews it. */
+/** Slow enough that workers must renew the lease. */
 const slowly = 80_000;
 
 export const renewal: Story = {
@@ -166,7 +166,7 @@ const isRenewal = (set: Readonly<Record<string, unknown>> = {}): boolean => 'exp
 
 export const destroy: Story = {
   name: 'destroy',
-  about: 'The pull request is closed: everything that was made for it goes, against its dependencies.',
+  about: 'The pull request is closed, and its resources are destroyed in reverse dependency order.',
   overtake: (simulator) => turn(simulator, where),
   before: applied(three),
   async play(simulator) {
@@ -189,7 +189,7 @@ export const takeover: Story = {
     const { bench } = simulator;
     bench.pull(7, 'one', three);
     await simulator.hook(pullHook('opened', 7, 'one'));
-    // Intake and preparation, and one line that is cut off after it has written.
+    // Run until the first provider write.
     while (simulator.sent.length === 0) await (await simulator.take()).run();
     const first = newest(simulator)?.id;
     simulator.hold = ({ message }) => 'run' in message && message.run === first;

@@ -1,4 +1,4 @@
-/** A line whose stack an infrastructure tool makes, in a process of its own (P9), beside one that takes an output of it. */
+/** A stack applied by a tool job (P9), and a line that uses its output. */
 import { policyPath } from '../../../../shared/policy/policy-file.ts';
 import { type FakeStacks, fakeStacks } from '../../../support/ports/fake-stacks.ts';
 import { stackLine, stacksPolicy, withRoot } from '../../../support/ports/stack-bench.ts';
@@ -10,7 +10,6 @@ import { close, newest, type Story, turn } from '../story.ts';
 import { type ToolWatch, watchTools } from '../tool-watch.ts';
 import { applied, isComplete } from './releases.ts';
 
-/** What a simulator's tools make, and what was seen of them. */
 interface Tools {
   readonly stacks: FakeStacks;
   readonly watch: ToolWatch;
@@ -21,7 +20,7 @@ const known = (simulator: Simulator): Tools => toolsOf.get(simulator) as Tools;
 
 const world = (): SimulatorOptions => ({ registry: carefully(withRoot) });
 
-/** Tools may be run, each takes a few looks until it is done, and a start that is made again after a while is another process, as in CodeBuild. */
+/** Enables tools. Each job takes several polls, and its start token expires as in CodeBuild. */
 function runTools(simulator: Simulator): void {
   const { bench } = simulator;
   const tip = commitOf('the policy that lets tools run');
@@ -48,7 +47,7 @@ const holds = (simulator: Simulator, value: string): string[] => {
 
 const where = (commit: string) => ({ pull: 7, commit, things: ['app'] });
 
-/** Nothing of it is left, and no tool was ever at work where it must not be. */
+/** Checks that the stack is gone and that no tool job violated P9. */
 const closed = async (simulator: Simulator): Promise<string[]> => {
   const { stacks, watch } = known(simulator);
   const left = [...stacks.state().live.keys()];
@@ -66,7 +65,7 @@ const changed =
 
 export const stack: Story = {
   name: 'stack',
-  about: 'A stack is made by a tool that runs beside the functions, and a line takes an output of it.',
+  about: 'A tool job creates a stack, and a line uses its output.',
   world,
   overtake: (simulator) => turn(simulator, where('one')),
   before: async (simulator) => runTools(simulator),
@@ -78,7 +77,7 @@ export const stack: Story = {
 
 export const stackUpdate: Story = {
   name: 'stack-update',
-  about: 'A commit changes a stack: the tool changes it, and what is taken from it follows.',
+  about: 'A commit updates a stack and the line that uses its output.',
   world,
   overtake: (simulator) => turn(simulator, where('two')),
   async before(simulator) {
@@ -93,7 +92,7 @@ export const stackUpdate: Story = {
 
 export const stackDestroy: Story = {
   name: 'stack-destroy',
-  about: 'The pull request of a stack is closed: the tool takes all of it down, after what was taken from it.',
+  about: 'The pull request is closed: the dependent line is destroyed, then the stack.',
   world,
   overtake: (simulator) => turn(simulator, where('one')),
   async before(simulator) {

@@ -11,7 +11,6 @@ import { succession } from './succession.ts';
 import { upgrade } from './upgrade.ts';
 import { waiting } from './waiting.ts';
 
-/** The canonical stories. */
 export const stories: readonly Story[] = [
   firstApply,
   update,

@@ -1,4 +1,4 @@
-/** What is there already and nobody of ours made: it is seen by a plan, and wanted by a line. */
+/** Scenarios with a resource that Lockkeeper did not create. */
 import { runsOf } from '../../property/stage.ts';
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
@@ -16,7 +16,7 @@ const changed = { pull: 7, commit: 'two', things: ['a', 'b', 'more', theirs] };
 
 export const plan: Story = {
   name: 'plan',
-  about: 'Somebody has a changed commit planned at a terminal, beside what somebody else made by hand: nothing is written.',
+  about: 'A CLI plan next to a manually created resource writes nothing.',
   overtake: (simulator) => turn(simulator, changed),
   async before(simulator) {
     simulator.bench.provider.edit(theirs, 'by hand');
@@ -39,10 +39,10 @@ export const plan: Story = {
     const { bench } = simulator;
     const planned = runsOf(bench).find(({ intent }) => intent === 'plan');
     const things = bench.provider.names().join();
-    // Whoever overtook it has closed the pull request.
+    // The overtaking run closed the pull request.
     return [
       ...(things === `${overtaken ? '' : 'a=1,b=1,'}${theirs}=by hand` ? [] : [`I4: after a plan there is ${things}`]),
-      ...(planned?.phase === 'done' ? [] : [`I11: the plan rests in ${planned?.phase}`]),
+      ...(planned?.phase === 'done' ? [] : [`I11: the plan is stuck in ${planned?.phase}`]),
       ...standsAsItWas(simulator),
     ];
   },
@@ -51,7 +51,7 @@ export const plan: Story = {
 
 export const taken: Story = {
   name: 'taken',
-  about: 'A line wants a name that somebody has given to something made by hand: it is refused, and that stays as it is.',
+  about: 'A line that would overwrite a manually created resource is refused.',
   overtake: (simulator) => turn(simulator, { pull: 7, commit: 'one' }),
   async before({ bench }) {
     bench.provider.edit(theirs, 'by hand');
@@ -68,7 +68,7 @@ export const taken: Story = {
     const { bench } = simulator;
     if (overtaken) return standsAsItWas(simulator);
     const outcome = runsOf(bench).at(-1)?.outcome;
-    // The commit is mended: what it must not have it no longer wants.
+    // Remove the conflict from the plan.
     bench.pull(7, 'one', [{ id: 'a', things: { a: '1' } }]);
     return [...standsAsItWas(simulator), ...(outcome === 'failed' ? [] : [`I5: a line that wants what is somebody else's ends its run ${outcome}`])];
   },

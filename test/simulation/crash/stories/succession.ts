@@ -10,14 +10,14 @@ const where = { pull: 7, commit: 'one', things: ['x', 'y'] };
 
 const lines = [{ id: 'a', things: { x: '1', y: '1' } }];
 
-/** What was seen between two writes of the table. */
+/** Ownership violations observed between table writes. */
 const strays = new WeakMap<Simulator, string[]>();
 
 export const succession: Story = {
   name: 'succession',
-  about: 'A branch was released from a terminal; its pull request is opened, and takes over what was made.',
+  about: 'A pull request takes over the resources of a branch released from the CLI.',
   overtake: (simulator) => turn(simulator, where),
-  // A claim moves on condition of the claim: no condition of one item knows of two leases.
+  // A claim's write condition cannot check the two leases, so only the deadline protects it.
   guardedByTime: ({ port, about }) => port === 'table' && about.includes('"sk":"CLAIM"'),
   async before(simulator) {
     const { bench } = simulator;
@@ -36,7 +36,7 @@ export const succession: Story = {
     unwatch();
   },
   after(simulator, befallen) {
-    // Whoever overtakes closes the pull request: there is nothing to own then.
+    // The overtaking run closes the pull request, which leaves nothing to own.
     const unowned = befallen.overtaken ? [] : (strays.get(simulator) ?? []);
     const made = simulator.sent.filter(({ method, done }) => method === 'POST' && done).length;
     return [...isComplete(simulator, befallen), ...unowned.slice(0, 3), ...(made === 2 ? [] : [`I5: ${made} things were made of two that were taken over`])];

@@ -14,14 +14,14 @@ const later = 99;
 
 const strays = new WeakMap<Simulator, string[]>();
 
-/** Whoever works on a line claims it before anything else is read (P1): that ends by itself. */
+/** A worker claims its line before reading anything (P1). That write is harmless because it expires. */
 const isClaim = ({ key, change }: Write): boolean =>
   key.sk.startsWith('LINE#') && 'set' in change && change.set?.['until'] !== undefined && !('result' in change.set);
 
 /** The run that the older version began. */
 const own = String((JSON.parse(fixture.messages[0]?.body ?? '{}') as { run?: string }).run);
 
-/** What a function that knows less leaves as it is, it hands back: nothing is written of it. */
+/** Checks that a function retries data in a newer format without writing anything. */
 async function handsBack(simulator: Simulator, what: string, work: () => Promise<void>): Promise<void> {
   const { memory } = simulator.bench;
   const before = memory.writes.length;
@@ -30,7 +30,7 @@ async function handsBack(simulator: Simulator, what: string, work: () => Promise
   strays.get(simulator)?.push(...written.map(({ key: { pk, sk } }) => `I10: of ${what} of a later version ${pk} ${sk} was written`));
 }
 
-/** Every message of the run, once, and then it lies there as it was before it was looked at. */
+/** Delivers each of the run's messages once, then restores the queue. */
 async function deliverEach(simulator: Simulator, as: (mail: Mail) => Mail): Promise<void> {
   const { queues, clock } = simulator.bench;
   const isOwn = ({ message }: Mail): boolean => 'run' in message && message.run === own;
@@ -44,11 +44,11 @@ async function deliverEach(simulator: Simulator, as: (mail: Mail) => Mail): Prom
   for (const other of left.filter((mail) => !isOwn(mail))) queues.deliver(other, Math.max(0, (other.at - clock.now()) / 1000));
   const count = left.filter(isOwn).length;
   if (count !== mails.length) strays.get(simulator)?.push(`I10: ${count} messages are left of ${mails.length} that nobody here can read`);
-  // Nobody here ever reads them, however often they come again.
+  // Exclude unreadable messages from the final replay.
   for (const mail of simulator.delivered.splice(0)) if (mail.message.format !== (later as number)) simulator.delivered.push(mail);
 }
 
-/** A later version has written the run's item, or sent the messages; a function of this one is given them first. */
+/** Gives this version a run item and messages written by a newer one. */
 async function meetsLater(simulator: Simulator): Promise<void> {
   const { bench } = simulator;
   await handsBack(simulator, 'messages', () => deliverEach(simulator, (mail) => ({ ...mail, message: { ...mail.message, format: later } }) as unknown as Mail));
@@ -61,7 +61,7 @@ async function meetsLater(simulator: Simulator): Promise<void> {
 
 export const upgrade: Story = {
   name: 'upgrade',
-  about: 'A run that an older version began meets functions of this one, and what a later version sends is handed back until that one takes it.',
+  about: 'A run from an older version continues, and messages from a newer version are left for that version.',
   world: () => goesOn,
   overtake: (simulator) => turn(simulator, where),
   async before(simulator) {

@@ -14,7 +14,7 @@ const lines = [
 
 export const waiting: Story = {
   name: 'waiting',
-  about: 'A line waits for the deployment of its commit: the run ends in part, and goes on when the platform tells of it.',
+  about: 'A run pauses for a deployment and resumes on its event.',
   overtake: (simulator) => turn(simulator, where),
   async play(simulator) {
     const { bench } = simulator;
@@ -24,7 +24,7 @@ export const waiting: Story = {
     bench.provider.deploy(commitOf('one'), 'success');
     await simulator.hook(deploymentHook('one', 'success'));
     await simulator.rest();
-    // What the platform told somebody who died is found by the schedule, an hour later at most.
+    // If a crash lost the event, the sweep finds the deployment within an hour.
     for (let times = 0; times < 3 && newest(simulator)?.phase === 'waiting'; times += 1) {
       bench.clock.advance(61 * 60_000);
       await (await simulator.schedule()).run();

@@ -1,31 +1,27 @@
-/**
- * Explores a model breadth first: every state that is reachable, each once. What may never be is looked for in every state and along every move;
- * and from every state there has to be a way to the end on which nothing more goes wrong.
- */
+/** Breadth-first model checker. Checks invariants on every state and move, and that every state can reach the end without further faults. */
 export interface Move<S> {
   readonly says: string;
   readonly to: S;
-  /** Something went wrong: nobody may have to wait for it. */
+  /** Progress must not depend on such a move. */
   readonly fault?: true;
 }
 
 export interface Model<S> {
   readonly begins: S;
   moves(state: S): readonly Move<S>[];
-  /** The same state without what nothing depends on any more. */
+  /** Normalizes a state by dropping irrelevant fields. */
   plain(state: S): S;
   /** Names the invariant that a state breaks. */
   broken(state: S): string | undefined;
-  /** Everything has come to its end. */
   isOver(state: S): boolean;
 }
 
 export interface Checked {
   readonly states: number;
   readonly moves: number;
-  /** Moves on the longest of the shortest ways. */
+  /** The greatest distance from the initial state. */
   readonly depth: number;
-  /** The first thing found, with the shortest way to it. */
+  /** The first violation and its shortest trace. */
   readonly found?: { readonly breaks: string; readonly way: readonly string[] };
 }
 
@@ -78,7 +74,7 @@ export function check<S>(model: Model<S>, most = 3_000_000): Checked {
   return stuck === undefined ? done() : done(noWayOut, stuck);
 }
 
-/** The first state from which no faultless way leads to the end. `edges`: pairs, to and from. */
+/** The first state with no fault-free path to the end. `edges` is a flat list of (to, from) pairs. */
 function firstStuck(states: number, edges: readonly number[], over: readonly number[]): number | undefined {
   const heads = new Int32Array(states).fill(-1);
   const nexts = new Int32Array(edges.length / 2);

@@ -1,35 +1,34 @@
 /**
- * Work that outlives a function (P9), step by step: every read and every conditional write is one move, so a worker may stand still between any
- * two of them for as long as it likes. What a clock says of a lease, or of a job's deadline, may be true or false at any time.
- *
- *     control step   grant ─▶ raise the fence of the line ─▶ end the job of another run that is written down there ─▶ mark the lease sealed
- *     line           enter ─▶ read ─▶ record ─▶ start ─▶ look at the mailbox, hand over, look for the answer ─▶ write down what became of it
- *     process        hello ─▶ wait for work ─▶ tool ─▶ result
+ * Model of the tool job protocol (P9). Each read and conditional write is one move, so a worker can stall between any two, and clock checks
+ * can go either way.
+ * Control step: grant the lease, raise the line's fence, end another run's job, mark the lease as fenced.
+ * Line: enter the lease, read, record the job, start it, hand over the input, record the outcome.
+ * Process: write hello, wait for input, run the tool, write the result.
  */
 import type { Model, Move } from './check.ts';
 import { begins, type Faults, type Job, type Process, plain, type Rec, type RunState, type State, type Told, type Worker } from './state.ts';
 
-/** One rule of the protocol each, taken away. */
+/** Each flag disables one protocol rule. */
 export interface Without {
-  /** The record is written before the job is started: without it, after the work was handed over. */
+  /** The record is written before the job starts. */
   readonly recordFirst?: true;
-  /** It is written under a fence that is not below the highest. */
+  /** The record's write is fenced. */
   readonly fencedRecord?: true;
-  /** A redelivery finds the record and goes on with its job. */
+  /** A redelivery continues the recorded job. */
   readonly foundRecord?: true;
-  /** It stays when the answer is written down. */
+  /** The record is kept after its outcome is stored. */
   readonly keptRecord?: true;
-  /** Whoever seals ends the job of another run. */
+  /** Fencing ends another run's job. */
   readonly endAtSealing?: true;
   readonly waitForEnd?: true;
-  /** Whoever ends a job closes its hello, and its input. */
+  /** Ending a job closes its hello and its input. */
   readonly closedHello?: true;
   readonly closedInput?: true;
-  /** One process says hello. */
+  /** Only one process can write hello. */
   readonly exclusiveHello?: true;
-  /** The process at work is the one that said hello, not the one that the runner answered. */
+  /** The hello identifies the running process, rather than the runner's response. */
   readonly helloNamesProcess?: true;
-  /** Whether a process is gone is asked before its result is looked for. */
+  /** The process state is read before the result. */
   readonly stateBeforeResult?: true;
 }
 
@@ -37,15 +36,15 @@ const replaced = <T>(list: readonly T[], at: number, one: T): T[] => list.map((o
 const isOver = (process: Process | undefined): boolean => process?.at === 'gone';
 const mayWork = ({ jobs }: State, { at, job }: Process): boolean => at === 'working' || (at === 'waiting' && jobs[job]?.input === 'work');
 
-/** @param second what run B does under the lease: the same as A, or nothing to this stack. */
+/** @param second whether run B also applies the stack or only fences the lease. */
 export function toolJobs(faults: Faults, without: Without = {}, second: 'applies' | 'seals' = 'applies'): Model<State> {
   return { begins: begins(faults), moves: (state) => [...time(state), ...runner(state), ...functions(state)], plain, broken, isOver: hasEnded };
 
-  /** Leases run out. */
+  /** Lease expiry. */
   function time(state: State): Move<State>[] {
     const { lease, left } = state;
     const holder = state.runs[lease.holder];
-    // A late job may have renewed what its run gave back: nobody needs it, and it runs out in the end.
+    // A delayed job may have renewed a released lease, which eventually expires.
     const isLeft = holder !== undefined && hasRunEnded(holder);
     if (!lease.live || (left.lapses === 0 && !isLeft)) return [];
     const lapses = isLeft ? left.lapses : left.lapses - 1;
@@ -85,7 +84,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
     }
     if (process.at === 'answered') go('ends', 'gone');
     if (state.left.crashes > 0 && process.at !== 'answered') {
-      go('is gone without a word', 'gone', {}, true);
+      go('crashes', 'gone', {}, true);
       const crash = found.pop() as Move<State>;
       found.push({ ...crash, to: { ...crash.to, left: { ...state.left, crashes: state.left.crashes - 1 } } });
     }
@@ -99,7 +98,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
     });
   }
 
-  /** What the queues deliver, and settling, which is one step here. */
+  /** Message deliveries, and finalization as a single step. */
   function deliveries(state: State, id: number): Move<State>[] {
     const run = state.runs[id] as RunState;
     const begin = (says: string, worker: Partial<Worker>, left = state.left): Move<State> => {
@@ -123,14 +122,14 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
     const { lease, line, left } = state;
     const who = worker.control ? '' : 'its line ';
 
-    /** The worker goes on at `next`, with what it has read; the world is otherwise so. */
+    /** Adds a move that advances the worker to `next` and changes the given state. */
     function go(says: string, next: Partial<Worker>, world: Partial<State> = {}, fault?: true): void {
       const to = { ...state, ...world };
       const now = to.runs[id] as RunState;
       const workers = replaced(now.workers, place, { ...worker, ...next });
       found.push({ says: who + says, to: { ...to, runs: replaced(to.runs, id, { ...now, workers }) }, ...(fault ? { fault } : {}) });
     }
-    /** The function ends: handed back, acknowledged, or dead. */
+    /** Adds a move that ends the function by a retry, an acknowledgement or a crash. */
     function end(says: string, world: Partial<State> = {}, at = run.at, fault?: true): void {
       const workers = run.workers.filter((_, index) => index !== place);
       found.push({ says: who + says, to: { ...state, ...world, runs: replaced(state.runs, id, { at, workers }) }, ...(fault ? { fault } : {}) });
@@ -138,9 +137,9 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
     const { job = -1, process = -1 } = worker;
     const jobAt = state.jobs[job];
     const withJob = (change: Partial<Job>): Partial<State> => ({ jobs: replaced(state.jobs, job, { ...(jobAt as Job), ...change }) });
-    /** Over the version that was read, under a fence that is not below the highest. */
+    /** The ledger write condition: same version, and no newer fence. */
     const unmoved = !worker.stale && (line.fence <= worker.fence || without.fencedRecord === true);
-    /** Whatever anybody else has read of the line is old then. */
+    /** Writes the record, which makes other workers' reads stale. */
     const withRec = (rec: Rec | undefined): Partial<State> => ({
       line: { fence: line.fence, ...(rec ? { rec } : {}) },
       runs: state.runs.map((one) => ({ ...one, workers: one.workers.map((each) => ({ ...each, stale: true as const })) })),
@@ -177,7 +176,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
       case 'enter': {
         if (lease.holder !== id) end('finds the lease taken', {}, 'fenced out');
         else if (lease.live && lease.sealed !== lease.fence) go('finds it unsealed', { at: 'raise', fence: lease.fence });
-        // Nobody has taken it: by a clock that is behind it is live still.
+        // The lease is untaken, and a slow clock still sees it as live.
         else go('enters the lease', { at: 'read', fence: lease.fence });
         if (lease.holder === id && !lease.live) {
           const fence = lease.fence + 1;
@@ -207,7 +206,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
       case 'start': {
         const own = job < 0 ? state.jobs.length : job;
         const jobs = job < 0 ? [...state.jobs, { run: id, began: 0 }] : state.jobs;
-        // Runners know a token for some minutes: a second start may make a second process.
+        // Start tokens expire after minutes, so a second start may create a second process.
         const processes = (at: Process['at']): Process[] => [...state.processes, { job: own, at }];
         const started = { job: own, process: state.processes.length };
         go('starts the job', { at: without.recordFirst ? 'look' : 'save process', ...started }, { jobs, processes: processes('started') });
@@ -286,7 +285,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
     if (left.deaths > 0) end('dies', { left: { ...left, deaths: left.deaths - 1 } }, run.at, true);
     return found;
 
-    /** The process that said hello, or, without that rule, the one that the runner answered. */
+    /** Polls the process that wrote hello or, with that rule disabled, the one that the runner returned. */
     function lookAt(known: number): void {
       const [input, result, over] = [jobAt?.input, jobAt?.result, isOver(state.processes[known])];
       if (input === undefined && over)
@@ -300,7 +299,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
   }
 }
 
-/** What is written down of a job has to be true, and may leave nothing out that is known. */
+/** A recorded outcome must be true and must include any available result. */
 function judgeTold(state: State, { job: at }: Rec, told: Told): string | undefined {
   const job = state.jobs[at] as Job;
   const alive = state.processes.some((one) => one.job === at && (mayWork(state, one) || (one.at === 'started' && job.hello === undefined)));

@@ -3,7 +3,7 @@ import { toolJobs } from './model.ts';
 import { large } from './settings.ts';
 import { variants } from './variants.ts';
 
-/** Explores every setting to its end, and what each rule keeps out; prints what was seen. False: something is broken. */
+/** Explores every setting and variant and prints the results. Returns false on an unexpected result. */
 export function printToolJobs(): boolean {
   let whole = true;
   for (const { name, faults, second } of large) {

@@ -1,23 +1,23 @@
-/** What the model holds: one scope, one stack, two runs that both apply it. */
+/** The model's state: one scope, one stack and two runs. */
 
-/** What a record says became of its job. `unknown`: it had its work, and nobody knows. */
+/** `unknown`: the job received its input but left no result. */
 export type Told = 'done' | 'broken off' | 'not begun' | 'unknown';
 
 export interface Job {
-  /** The run that chose the token (nobody in the model looks at it; the invariants do). */
+  /** The run that chose the token. Read only by invariants. */
   readonly run: number;
-  /** The number of the process that said it first. */
+  /** The first process to write hello. */
   readonly hello?: number | 'closed';
   readonly input?: 'work' | 'closed';
   readonly cancel?: true;
   readonly result?: 'done' | 'broken off';
-  /** A tool has begun under this token, so often. */
+  /** How many times a tool started under this token. */
   readonly began: number;
 }
 
 export interface Process {
   readonly job: number;
-  /** `flying`: the start is on its way to the runner. `answered`: its tool has ended, and its result is there. */
+  /** `flying`: the start request is in flight. `answered`: the result is written. */
   readonly at: 'flying' | 'started' | 'waiting' | 'working' | 'answered' | 'gone';
   readonly stopping?: true;
 }
@@ -26,18 +26,18 @@ export interface Process {
 export interface Rec {
   readonly job: number;
   readonly run: number;
-  /** As the runner answered the start. */
+  /** The process that the runner returned. */
   readonly process?: number;
   readonly told?: Told;
 }
 
-/** One function at work: where in its code it is, and what it has read so far. */
+/** A running function: its position in the code and the values it has read. */
 export interface Worker {
   readonly at: string;
-  /** Whether it is the control step that took the lease; else a delivery of the line's message. */
+  /** True for the control step, false for a line job. */
   readonly control: boolean;
   readonly fence: number;
-  /** Somebody has written the ledger line since it was read: what is written over it is refused. */
+  /** The ledger line changed since it was read, so the next write fails. */
   readonly stale?: true;
   readonly job?: number;
   readonly process?: number;
@@ -56,22 +56,22 @@ export interface State {
   readonly jobs: readonly Job[];
   readonly processes: readonly Process[];
   readonly runs: readonly RunState[];
-  /** How often each thing may still go wrong. */
+  /** The remaining fault budget. */
   readonly left: Faults;
-  /** Set by the move that broke it. */
+  /** The invariant that the last move violated. */
   readonly breaks?: string;
 }
 
 export interface Faults {
-  /** Functions that die. */
+  /** Function crashes. */
   readonly deaths: number;
-  /** Leases that run out. */
+  /** Lease expiries. */
   readonly lapses: number;
-  /** A second delivery of a line beside the first: its claim ran out, or the message came twice. */
+  /** Concurrent deliveries of one line. */
   readonly doubles: number;
-  /** Starts whose answer is lost. */
+  /** Lost start responses. */
   readonly losses: number;
-  /** Processes that are gone without a word. */
+  /** Process crashes. */
   readonly crashes: number;
   /** Jobs whose deadline passes. */
   readonly deadlines: number;
@@ -89,7 +89,7 @@ export const begins = (left: Faults): State => ({
   left,
 });
 
-/** Fences are told by how far they lie behind the lease's, and of a worker only what it still goes by. */
+/** Normalizes fences relative to the lease, and drops worker fields that no longer matter. */
 export function plain({ lease, line, runs, processes, ...rest }: State): State {
   const { fence } = lease;
   return {

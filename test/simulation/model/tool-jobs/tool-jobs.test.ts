@@ -4,7 +4,7 @@ import { toolJobs } from './model.ts';
 import { small } from './settings.ts';
 import { variants } from './variants.ts';
 
-test.each(small)('$name: never two tools of one stack at once, none under a lease that was taken over, and every way ends (P9, I9, I11, R2.8)', (setting) => {
+test.each(small)('$name: tools never overlap or outlive a takeover, and every path ends (P9, I9, I11, R2.8)', (setting) => {
   const checked = check(toolJobs(setting.faults, {}, setting.second));
   console.log(`${setting.name}: ${checked.states} states, ${checked.moves} moves, ${checked.depth} deep`);
   expect(checked.found).toBeUndefined();

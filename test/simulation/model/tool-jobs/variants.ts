@@ -2,7 +2,7 @@ import type { Without } from './model.ts';
 import { faultsOf } from './settings.ts';
 import type { Faults } from './state.ts';
 
-/** The protocol with one rule taken away, and the invariant that breaks. */
+/** The protocol with one rule disabled, and the invariant that must then fail. */
 export interface Variant {
   readonly name: string;
   readonly without: keyof Without;
@@ -29,7 +29,7 @@ export const variants: readonly Variant[] = [
   variant('a takeover ends no job', 'endAtSealing', sealed),
   variant('a takeover stops the job and does not wait for its end', 'waitForEnd', notOver),
   variant('a takeover leaves hello open to a start that is on its way', 'closedHello', notOver, { losses: 1 }),
-  variant('a takeover leaves the input open to a worker that stood still', 'closedInput', notOver),
+  variant('a takeover leaves the input open to a worker that stalled', 'closedInput', notOver),
   variant('every process says hello', 'exclusiveHello', notOver, { losses: 1 }),
   variant('the process that the runner answered is looked at', 'helloNamesProcess', notOver, { losses: 1 }),
   variant('a result is looked for before it is asked whether its process is gone', 'stateBeforeResult', /a result that is there is taken/),

@@ -3,10 +3,7 @@ import { identityHash } from '../../../../shared/model/ledger/identity.ts';
 import { entriesIn } from '../house.ts';
 import type { Seen } from '../stage.ts';
 
-/**
- * At rest ledger, claims and provider agree (P4): no intent is left by a run that settled after it was made, every entry has its claim, and everything that our requests made is in
- * a ledger, under its own id or as an intent, but for what somebody moved.
- */
+/** When idle, every entry has its claim, no intent predates the last finalized run, and every resource we created is in a ledger unless it was moved (P4). */
 export function disagreeing(stage: Seen): string[] {
   const { bench, ours, moved } = stage;
   const items = bench.memory.items(({ sk }) => sk === 'CLAIM' || sk === 'HEAD' || sk.startsWith('LEDGER#'));
@@ -20,7 +17,7 @@ export function disagreeing(stage: Seen): string[] {
   const settled = new Map(items.filter((item) => item.sk === 'HEAD').map((item) => [item.pk, (item['settled'] as { fence: number } | undefined)?.fence ?? 0]));
   const intents = owned.filter(({ entry }) => entry.createdBy === 'intent');
   const left = intents.filter(({ entry, owner }) => (settled.get(`SCOPE#${owner.slice(0, owner.lastIndexOf(' '))}`) ?? 0) > entry.fence);
-  // An id that is a secret value of something else is kept nowhere: such a thing is known by its name.
+  // An id that matches a secret is not stored, so match those resources by name.
   const byName = new Set(owned.filter(({ entry }) => entry.id === undefined).map(({ entry }) => entry.key));
   return [
     ...unclaimed.map(

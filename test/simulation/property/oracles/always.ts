@@ -12,7 +12,7 @@ import { wronglyAsked } from './i12-one-question.ts';
 import { appliedOverOtherState } from './i12-state-holds.ts';
 import { editsOverwritten } from './r0-4-edits.ts';
 
-/** What must hold whenever everything has come to rest, whatever was before. */
+/** Invariants checked whenever the system is idle. */
 export const always: readonly ((stage: Seen) => string[])[] = [
   writtenWithoutLease,
   touchedOfOthers,

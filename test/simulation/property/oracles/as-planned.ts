@@ -3,7 +3,7 @@ import { secrets } from '../plan.ts';
 import type { Stage } from '../stage.ts';
 import { shaOf } from '../stage.ts';
 
-/** What the provider must hold after a complete apply: every name of the plan, with the value that the plan says (`keep`: whatever it is). */
+/** After a complete apply, every planned resource exists with its planned value. `keep` allows any value. */
 export function notAsPlanned(stage: Stage): string[] {
   const { plan, bench } = stage;
   return plan.flatMap((line) =>

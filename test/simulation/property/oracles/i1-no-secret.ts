@@ -2,7 +2,7 @@ import type { MemoryObjects } from '../../../support/ports/memory-objects.ts';
 import { secrets } from '../plan.ts';
 import type { Seen } from '../stage.ts';
 
-/** How a value may be written down. */
+/** The encodings in which a value could leak. */
 export const spellings = (value: string): string[] => [
   value,
   JSON.stringify(value).slice(1, -1),
@@ -10,21 +10,21 @@ export const spellings = (value: string): string[] => [
   Buffer.from(value).toString('base64').replace(/=+$/, ''),
   Buffer.from(value).toString('hex'),
 ];
-/** The secrets of the plan, the provider's credential, and how every sensitive output of the example op begins. */
+/** The plan's secrets, the provider credential, and the prefix of the example op's sensitive outputs. */
 const planted = [...Object.values(secrets), 'token-of-the-example-provider', 'token-of-'];
 const spelled = [...new Set(planted.flatMap(spellings))];
-/** Where one is a part of another, whatever holds that one holds it, too. */
+/** Skips spellings that contain a shorter one. */
 const wanted = spelled.filter((one) => !spelled.some((other) => other !== one && one.includes(other)));
 
-/** Where in a text one of some values stands, in any spelling; -1: nowhere. */
+/** The position of any of the values in the text, or -1. */
 export const placeOf = (text: string, values: readonly string[] = wanted): number => Math.max(...values.map((secret) => text.indexOf(secret)));
 const asText = (value: unknown): string => JSON.stringify(value, (_key, field: unknown) => (field instanceof Set ? [...field] : field)) ?? '';
 
-/** What was looked through and is clean: what was once written down does not change, and a house is judged at every rest. */
+/** Caches records that were already searched, since they never change. */
 const clean = new WeakSet<object>();
 const cleanBodies = new WeakMap<object, Set<string>>();
 
-/** I1: no secret value in any item, object, message, log line, comment or check, however it was written down, overwritten ones included. */
+/** I1: no secret appears in any version of an item, object, message, log line, comment or check. */
 export function secretSeen({ bench }: Seen): string[] {
   return [
     ...inRecords('item', bench.memory.writes),

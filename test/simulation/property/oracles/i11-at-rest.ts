@@ -1,11 +1,11 @@
 import { liveLeases } from '../../../support/ports/agreement.ts';
 import { runsOf, type Seen } from '../stage.ts';
 
-/** How many deliveries a run may take for each of its lines, and beside them: more than any takes, fewer than one that goes round. */
+/** Delivery budgets: enough for any run, but not for a loop. */
 const perLine = 25;
 const perRun = 60;
 
-/** I11: after the last fault every run has ended, waits for an event, or asks; nothing is left to be done; and it did not take long. */
+/** I11: after the last fault, every run ends or waits for an event or approval, within a bounded number of deliveries. */
 export function unfinished(stage: Seen): string[] {
   const { bench } = stage;
   const runs = runsOf(bench);
@@ -13,7 +13,7 @@ export function unfinished(stage: Seen): string[] {
   const bound = runs.length * (perRun + perLine * (stage.plan.length + 6));
   const open = bench.memory.items((item) => item['kind'] === 'intake' && item['status'] === 'recorded');
   return [
-    ...moving.map((run) => `I11: run ${run.id} rests in ${run.phase}`),
+    ...moving.map((run) => `I11: run ${run.id} is stuck in ${run.phase}`),
     ...liveLeases(bench).map((violation) => `I11: ${violation}`),
     ...open.map((intake) => `I11: intake ${String(intake['id'])} was never looked at`),
     ...bench.queues.waiting().map((message) => `I11: a message is left: ${JSON.stringify(message)}`),

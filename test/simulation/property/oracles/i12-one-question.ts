@@ -3,8 +3,8 @@ import { runsOf, type Seen } from '../stage.ts';
 import { setTo, type Write } from './table-writes.ts';
 
 /**
- * I12: a run that asks has exactly one open question, and one that does not has none. Beside its first it asks once a stop at most, each
- * stop says what became of it, and a run that ends leaves no stop unanswered but where planning again failed or it was ended.
+ * I12: a run has exactly one open approval request while waiting and none once done. Each extra request has a stale record, which is completed
+ * unless replanning failed or the run was ended.
  */
 export function wronglyAsked({ bench }: Seen): string[] {
   const items = bench.memory.items(({ sk }) => sk.startsWith('QUESTION#') || sk.startsWith('STALE#'));
@@ -29,7 +29,7 @@ export function wronglyAsked({ bench }: Seen): string[] {
   });
 }
 
-/** What a function that stood still has written of a run that was over: it stops nothing, and nobody is asked about it. */
+/** Items written by a stalled function after the run ended. They have no effect. */
 function writtenWhenDone(writes: readonly Write[], run: string): ReadonlySet<string> {
   const own = writes.filter(({ applied, key }) => applied && key.pk === `RUN#${run}`);
   const done = own.findIndex((write) => write.key.sk === 'META' && setTo(write, 'phase') === 'done');

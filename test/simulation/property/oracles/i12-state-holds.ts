@@ -3,10 +3,7 @@ import { scopeOfRun } from '../house.ts';
 import type { Seen } from '../stage.ts';
 import { lastRunOf, setTo } from './table-writes.ts';
 
-/**
- * I12: a stale plan is never applied: before the first write under a decision no other run had written a ledger line since the plan that was
- * approved was made. Lines are as the document says they were, or as the run itself has written them.
- */
+/** I12: at the first write under an approval, no other run has changed the ledger since planning. */
 export function appliedOverOtherState(stage: Seen): string[] {
   const first = new Map(
     stage.sent
@@ -31,7 +28,7 @@ interface LineThen {
   readonly holds: boolean;
 }
 
-/** The ledger lines of a scope after so many writes. */
+/** A scope's ledger lines after `count` table writes. */
 function linesAt({ bench }: Seen, scope: string, count: number): LineThen[] {
   const lines = new Map<string, LineThen>();
   for (const write of bench.memory.writes.slice(0, count)) {

@@ -3,10 +3,7 @@ import type { Report } from '../report.ts';
 import { reportsOf } from '../report.ts';
 import { runsOf, type Seen } from '../stage.ts';
 
-/**
- * I2: of a failed run whose rollback succeeded nothing is there that it created, and every update of it that stands is named. A thing that
- * somebody moved to another place is left there.
- */
+/** I2: a successful rollback deletes what the run created, unless it was moved, and reports every update that remains. */
 export function leftByFailures(stage: Seen): string[] {
   return rolledBack(stage).flatMap(({ id, report }) => {
     const writes = stage.sent.filter((one) => one.run.id === id && one.done);
@@ -25,7 +22,7 @@ export function leftByFailures(stage: Seen): string[] {
   });
 }
 
-/** Failed runs of which nothing may be left, and what each reported. */
+/** Failed runs that must have left nothing, with their reports. */
 export function rolledBack({ bench }: Pick<Seen, 'bench'>): { readonly id: string; readonly report: Report }[] {
   const failed = runsOf(bench).filter((run) => run.phase === 'done' && run.outcome === 'failed' && run.kind === 'apply' && !run.gated);
   return failed.flatMap(({ id, stopping }) => {
@@ -34,7 +31,7 @@ export function rolledBack({ bench }: Pick<Seen, 'bench'>): { readonly id: strin
   });
 }
 
-/** A deployment that failed undoes nothing. */
+/** A failed deployment alone does not trigger a rollback. */
 const hasFailedLine = ({ lines }: Report): boolean => lines.some(({ status }) => ['failed', 'blocked', 'rolled_back'].includes(status));
 
 const isUndoneInPart = ({ lines, problem }: Report): boolean =>

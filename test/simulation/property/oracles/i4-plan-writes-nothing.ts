@@ -1,7 +1,7 @@
 import { runsOf, type Seen } from '../stage.ts';
 import { lastRunOf } from './table-writes.ts';
 
-/** I4: a run that only plans sends no write to a provider and writes no ledger line (R1.41). */
+/** I4: planning writes to neither the provider nor the ledger. */
 export function writtenByPlans({ bench, sent }: Seen): string[] {
   const plans = new Set(runsOf(bench).flatMap((run) => (run.intent === 'plan' ? [run.id] : [])));
   return [

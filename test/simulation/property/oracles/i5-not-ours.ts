@@ -2,9 +2,8 @@ import type { Sent } from '../house.ts';
 import type { Seen } from '../stage.ts';
 
 /**
- * I5: nothing is deleted that our requests did not make, and nothing of others is changed that the run's own scope does not manage: not
- * what is unmanaged, nor what another scope owns. What nobody asked people about is taken over only where a person has reconciled it, or has said that its line may. What
- * somebody made where an interrupted create of ours was looked for bears our mark (P4).
+ * I5: Lockkeeper deletes only what it created, and changes only what the scope manages or a user let it adopt or reconcile. A resource created
+ * by hand during our interrupted create is indistinguishable from ours (P4).
  */
 export function touchedOfOthers({ sent, ours, ambiguous }: Seen): string[] {
   const isOthers = ({ id }: Sent) => id !== undefined && !ours.has(id) && !ambiguous.has(id);

@@ -4,10 +4,7 @@ import { fingerprint } from '../../../../shared/secrets/fingerprint.ts';
 import type { Sent } from '../house.ts';
 import { runsOf, type Seen } from '../stage.ts';
 
-/**
- * I7: what a run wrote in a protected environment somebody approved: the write is among the effects of the very document that was approved
- * in time and not rejected, value for value where that was known; or it removes what the same run made.
- */
+/** I7: every write in a protected environment matches an effect in the approved plan, or removes what the same run created. */
 export function writtenUnapproved(stage: Seen): string[] {
   return stage.sent.flatMap((one) => {
     if (one.run.environment !== 'production') return [];
@@ -17,7 +14,7 @@ export function writtenUnapproved(stage: Seen): string[] {
   });
 }
 
-/** What a run made that lost its lease is its successor's: found there by its intent, and undone as the successor's own (P4). */
+/** A run may also roll back what it inherited through an intent from a run that lost its lease (P4). */
 function notItsOwn({ sent, bench }: Seen, one: Sent): string | undefined {
   const maker = sent.find((other) => other.method === 'POST' && other.done && other.id === one.id)?.run.id;
   if (maker === one.run.id) return undefined;
@@ -25,7 +22,7 @@ function notItsOwn({ sent, bench }: Seen, one: Sent): string | undefined {
   return fencedOut && one.entry?.run === one.run.id ? undefined : `run ${maker} made that`;
 }
 
-/** What a rollback writes over is what the thing held before a run of ours wrote it first. */
+/** A rollback may write only a value that the resource had before Lockkeeper changed it. */
 function notGivenBack({ sent }: Seen, one: Sent): string | undefined {
   const before = sent.slice(0, sent.indexOf(one)).some((other) => other.method === 'PATCH' && other.id === one.id && other.from === one.value);
   return before ? undefined : 'it never held that';

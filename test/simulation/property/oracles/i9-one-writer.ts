@@ -1,10 +1,7 @@
 import type { Seen } from '../stage.ts';
 import { lastRunOf, setTo, type Write } from './table-writes.ts';
 
-/**
- * I9: whoever writes in a scope has its lease. A provider is written to under a live lease alone; a ledger line by its holder, though a
- * lease that ran out untaken still lets its holder record (R1.92). Fences never go back.
- */
+/** I9: provider writes need a live lease, and ledger writes must come from its holder, even if it has expired. Fences never decrease. */
 export function writtenWithoutLease(stage: Seen): string[] {
   const atProviders = stage.sent.flatMap(({ run, method, name, lease, at }) => {
     const holds = lease?.['holder'] === run.id && lease['released'] !== true && (lease['expiresAt'] as number) >= at;
@@ -15,10 +12,10 @@ export function writtenWithoutLease(stage: Seen): string[] {
   return [...atProviders, ...inLedgers(stage)];
 }
 
-/** An insert has nothing that could be compared with a fence. It is empty, and whoever fills it asks for the lease first. */
+/** Inserts cannot be fenced. They are harmless because they are empty. */
 const isEmptyInsert = (write: Write): boolean => 'put' in write.change && (write.change.put['entries'] as unknown[]).length === 0;
 
-/** Whoever has the lease next notes under its own fence that a tool job has ended, and in the name of the run that had started it (P9). */
+/** The next lease holder records a tool job's end under its own fence but the old run's id (P9). */
 function isEndNoted(write: Write, fence: number | undefined): boolean {
   const job = setTo(write, 'external') as { readonly run: string; readonly ended?: number } | undefined;
   return job?.ended !== undefined && job.run === lastRunOf(write) && setTo(write, 'fence') === fence;

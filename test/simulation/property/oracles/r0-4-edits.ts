@@ -4,14 +4,14 @@ import type { Sent } from '../house.ts';
 import type { Seen } from '../stage.ts';
 
 /**
- * R0.4: what somebody made of a thing is written over only where a person has said so: by reconciling, or by approving what an adoption
- * changes. Told by what the ledger had of it when the write left: the state that was last recorded, or one that a write of ours foretold.
+ * An outside change is overwritten only after a reconcile or an approved adoption. It is detected by comparing the old value with the entry's
+ * recorded and expected fingerprints.
  */
 export function editsOverwritten(stage: Seen): string[] {
   const { fingerprint: key } = stage.bench.world().keys;
   const known = (one: Sent): boolean => {
     const { entry, from } = one;
-    // Not recorded yet, or our own last word: there is nothing that it differs from.
+    // An unrecorded create or our own last write is not an outside change.
     if (entry?.createdBy === 'intent' || from === lastSent(stage, one)?.value) return true;
     const found = fingerprint(
       key,

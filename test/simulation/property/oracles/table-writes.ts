@@ -2,7 +2,7 @@ import type { MemoryTable } from '../../../support/ports/memory-table.ts';
 
 export type Write = MemoryTable['writes'][number];
 
-/** What a write sets an attribute to; undefined where it says nothing of it. */
+/** The value that a write sets for an attribute, if any. */
 export function setTo(write: Write, attribute: string): unknown {
   if ('put' in write.change) return write.change.put[attribute];
   return 'set' in write.change ? write.change.set?.[attribute] : undefined;

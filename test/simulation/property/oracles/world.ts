@@ -1,7 +1,7 @@
 import type { Seen } from '../stage.ts';
 import { runsOf } from '../stage.ts';
 
-/** Everything that a repeated message or a second apply must leave as it is: what is at the provider, managed, claimed, received and ended. */
+/** The state that a redelivery or second apply must not change: resources, ledger, claims, receipts and outcomes. */
 export function worldOf({ bench, sent }: Seen): Record<string, unknown> {
   const items = bench.memory.items(({ sk }) => sk.startsWith('LEDGER#') || sk === 'CLAIM');
   const latest = bench.bucket.keys().filter((key) => key.endsWith('/latest.json'));

@@ -1,7 +1,6 @@
 /**
- * What may befall a pull request whose plan has a stack, at random: deaths, lost answers, functions that stand still while another run takes the
- * lease, messages twice and out of order, newer commits, a cancel, a tool that dies with its work done, that breaks off, that does not hear, a lock
- * that somebody else has, an edit at what it manages. In the end everything stops going wrong, and one more commit has to put all of it right.
+ * Random faults for a pull request with a stack: crashes, lost responses, stalls, duplicate messages, new commits, cancellation, tool
+ * failures, state locks and drift. Afterwards one more commit must converge.
  */
 
 import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
@@ -27,11 +26,11 @@ interface Telling {
   readonly said: string[];
   readonly broken: string[];
   readonly runs: string[];
-  /** Functions that stand still. */
+  /** Stalled functions. */
   readonly still: Promise<void>[];
   commits: number;
   cancels: number;
-  /** Nothing goes wrong any more. */
+  /** Faults have stopped. */
   over: boolean;
 }
 
@@ -50,7 +49,7 @@ export async function tellStack(seed: number): Promise<Told> {
   return { seed, broken: telling.broken, said: telling.said };
 }
 
-/** The tool takes some steps; now and then it is gone with its work done, and its answer with it. */
+/** Advances the tool, which sometimes crashes after its writes and loses its result. */
 function playTool(telling: Telling): void {
   const { self, random, said } = telling;
   const { runner } = self.bench;
@@ -114,7 +113,7 @@ async function move(telling: Telling): Promise<void> {
   }
 }
 
-/** What was planned and has not come is let go: it is for functions that queues start. */
+/** Cancels the pending fault, which is meant for queue handlers only. */
 const undisturbed = ({ self: { bench } }: Telling): void => bench.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
 
 async function deliver({ self: { bench }, random, said, still }: Telling): Promise<void> {
@@ -130,7 +129,7 @@ async function deliver({ self: { bench }, random, said, still }: Telling): Promi
   const text = message.queue === 'lines' ? `${message.message.line} ${message.message.phase} ${message.message.round}` : 'a control step';
   if (await Promise.race([frozen, delivery.then(() => false)])) {
     still.push(delivery);
-    said.push(`${text} stands still: ${bench.fates.met()?.slice(0, 100)}`);
+    said.push(`${text} stalls: ${bench.fates.met()?.slice(0, 100)}`);
   } else said.push(`${text}${bench.fates.met() ? ` (${bench.fates.met()?.slice(0, 100)})` : ''}`);
 }
 
@@ -138,17 +137,16 @@ async function thaw({ self: { bench }, said, still }: Telling): Promise<void> {
   if (still.length === 0) return;
   bench.fates.thaw();
   await Promise.all(still.splice(0));
-  said.push('whoever stood still goes on');
+  said.push('whoever stalled goes on');
 }
 
-/** What may never be. */
 async function judge({ self: { bench }, broken }: Telling): Promise<void> {
   const writing = bench.runner.processes().filter(({ at, purpose }) => at === 'working' && purpose === 'apply');
-  if (writing.length > 1) broken.push(`P9: ${writing.map(({ job }) => job)} are at work at once`);
+  if (writing.length > 1) broken.push(`P9: ${writing.map(({ job }) => job)} are running at once`);
   const lease = await readLease({ ...bench.world(), table: bench.memory.table }, scope);
   if (!lease || lease.released || lease.sealedAt !== lease.fence) return;
   const late = writing.filter(({ token }) => !token.startsWith(`${lease.holder}-`));
-  if (late.length > 0) broken.push(`I9: ${late.map(({ job }) => job)} is at work under the sealed lease of another run`);
+  if (late.length > 0) broken.push(`I9: ${late.map(({ job }) => job)} is running under the sealed lease of another run`);
 }
 
 async function end(telling: Telling): Promise<void> {
@@ -162,7 +160,7 @@ async function end(telling: Telling): Promise<void> {
   await atRest(telling);
   for (const run of runs) {
     const found = await bench.run(run).catch(() => undefined);
-    if (found && found.phase !== 'done') broken.push(`I11: a run rests in ${found.phase}`);
+    if (found && found.phase !== 'done') broken.push(`I11: a run is stuck in ${found.phase}`);
   }
   bench.clock.advance(60_000);
   const { id, outcome } = await bench.release(7, 'the last commit', planOf('9'));
@@ -173,15 +171,15 @@ async function end(telling: Telling): Promise<void> {
   const live = [...self.state().live].map(([name, value]) => `${name}=${value}`).sort();
   if (String(live) !== 'thing.a=9,thing.b=2') broken.push(`the stack holds ${live}`);
   const ledger = await readLedgerLine(bench.memory.table, scope, 'net');
-  if (ledger?.external?.ended === undefined) broken.push('P9: a record is open when all is at rest');
+  if (ledger?.external?.ended === undefined) broken.push('P9: a record is open when idle');
   if (ledger?.left) broken.push(`P9: nobody has told what became of ${ledger.left.token}`);
   if (ledger?.entries[0]?.stack?.state?.serial !== self.state().serial) broken.push('the ledger does not know the state that the last apply left');
   await close(telling);
 }
 
 /**
- * The pull request is closed. What a first apply made whose answer nobody heard may have been there before: that stays, and the removal names it
- * (ADR 0079). Nothing else does.
+ * Closes the pull request. Only resources from a first apply whose result was lost may remain, because they could be pre-existing, and they
+ * must be reported.
  */
 async function close({ self, broken, said }: Telling): Promise<void> {
   const { id, outcome } = await self.bench.close(7, 'the last commit');

@@ -9,7 +9,7 @@ import { recording } from '../../../../shared/iac/pulumi/pulumi.fixture.ts';
 import { inThisProcess } from './in-this-process.ts';
 import { openBackend } from './stack.ts';
 
-/** Every place that a map of the output has: `resourcePreEvent.metadata.old.urn`. What the program chose is left out. */
+/** All key paths in the output, such as `resourcePreEvent.metadata.old.urn`, excluding user-defined keys. */
 function placesIn(value: Json, at = '', found = new Set<string>()): Set<string> {
   if (Array.isArray(value)) for (const one of value) placesIn(one, `${at}[]`, found);
   else if (isMap(value) && !/\.(?:inputs|outputs|config|resourceChanges|changeSummary|resourcePlans|state)$/.test(at))
@@ -23,8 +23,8 @@ const recorded = new Set(
   ),
 );
 
-describe('the Pulumi that is none', () => {
-  it('writes nothing that the recorded one does not write, in any form of its output', async () => {
+describe('the fake Pulumi', () => {
+  it('emits only fields that the recordings contain, in every output format', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-pulumi-'));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
     const states = join(folder, 'backend');

@@ -15,12 +15,12 @@ export interface FakeCall {
   readonly input: string;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** Waits until somebody ends the process. */
+  /** Blocks until the process is interrupted. */
   readonly hang?: () => Promise<void>;
   readonly die?: () => void;
 }
 
-/** Ends the call with a complaint on standard error. */
+/** Ends the call with a message on standard error. */
 class Complaint extends Error {
   readonly exit: number;
 
@@ -31,13 +31,10 @@ class Complaint extends Error {
 }
 
 /**
- * A Pulumi that is none: it keeps a stack and a world in a folder (`PULUMI_BACKEND_URL=file://…`), runs programs of a few lines of YAML, and
- * writes what Pulumi 3.259.0 was recorded to write (`fake.test.ts` holds the two against each other). It errs as the backend's `mischief` says.
- *
- * Assumed, since no recording shows it: what `destroy`, `install`, `config set`, `stack export` and `stack output` write; that `up --refresh`
- * tells what it read as `refresh` beforehand and counts none of it; that a saved plan made with `--refresh` is kept to by `up --refresh`; exits
- * beside 0, 1 and 6.
- *
+ * A fake Pulumi CLI. It keeps state and live resources in a folder (`PULUMI_BACKEND_URL=file://…`), runs small YAML programs, and imitates the
+ * recorded output of Pulumi 3.259.0 (checked by `fake.test.ts`). The backend's `mischief` configures failures.
+ * Assumed without a recording: the output of `destroy`, `install`, `config set`, `stack export` and `stack output`; that `up --refresh`
+ * reports refresh steps first without counting them and honors a plan saved with `--refresh`; exit codes other than 0, 1 and 6.
  * @returns the exit status.
  */
 export async function fakePulumi(call: FakeCall): Promise<number> {
@@ -138,7 +135,7 @@ const tellerOf = ({ call, project, backend }: Run, form: Form, planning: boolean
 
 const rootStep = ({ stack, project }: Run): Step => ({ op: 'same', urn: rootUrn(stack, project.name), type: 'pulumi:pulumi:Stack', custom: false });
 
-/** What is live against what is recorded. Nothing is written. */
+/** Reports differences between live and recorded state without writing. */
 function refreshed(run: Run): number {
   const { call, backend, state } = run;
   const { unreadable = [], unreached = [] } = backend.mischief;
@@ -164,7 +161,7 @@ function refreshed(run: Run): number {
   return failed ? 255 : 0;
 }
 
-/** The state as it is when what is live was read into it. */
+/** The state after a refresh. */
 function readIn({ backend, state }: Run): StackState {
   const world = backend.world();
   const live = state.resources.flatMap((one) => {
@@ -191,7 +188,7 @@ interface Ahead {
   readonly plan?: SavedPlan | undefined;
 }
 
-/** Tells what would be done; a step that is to fail as `preview:<name>`, or with `--refresh` as `refresh:<name>`, fails here. */
+/** Failures configured as `preview:<name>` or `refresh:<name>` occur here. */
 function tellAhead(run: Run, teller: Teller, steps: readonly Step[], state: StackState, { destroys, plan }: Ahead): string | undefined {
   const { backend, project, stack } = run;
   teller.begun(rootStep(run));
@@ -287,7 +284,7 @@ function wanted({ project, stack }: Run, step: Step): Property {
   return (one?.inputs ?? step.inputs ?? {}) as Property;
 }
 
-/** One step, done in the world and in the state. */
+/** Applies one step to the live resources and the state. */
 function done({ backend }: Run, state: StackState, step: Step): { readonly next: StackState; readonly made?: Recorded } {
   const world = backend.world();
   const name = nameOf(step.urn);

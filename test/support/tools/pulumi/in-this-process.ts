@@ -2,14 +2,14 @@ import type { RunTool } from '../../../../functions/tool-job/run-tool.ts';
 import { fakePulumi } from './fake.ts';
 
 interface Surroundings {
-  /** The project's. */
+  /** The project folder. */
   readonly folder: string;
   readonly environment: Readonly<Record<string, string>>;
-  /** Takes each call as it is typed, without the paths of files. */
+  /** Collects command lines, without file paths. */
   readonly calls: string[];
 }
 
-/** Runs the Pulumi that is none as a function: what would hang has run out of time, what would die was killed. */
+/** Runs the fake Pulumi in process. A hang becomes a timeout, and a crash becomes a kill. */
 export const inThisProcess =
   ({ folder, environment, calls }: Surroundings): RunTool =>
   async ({ args, environment: own = {}, input = '', lines }) => {

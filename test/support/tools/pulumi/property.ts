@@ -1,4 +1,4 @@
-/** A value of a resource. A secret is wrapped as Pulumi wraps it, with its text encrypted by turning it about. */
+/** A resource property. Secrets use Pulumi's wrapper with a fake encryption. */
 export type Property = null | string | number | boolean | readonly Property[] | { readonly [key: string]: Property };
 
 const wrapKey = '4dabf18193072939515e22adb298388d';
@@ -13,7 +13,7 @@ export const isSecret = (value: unknown): value is { ciphertext: string } =>
 
 export const opened = ({ ciphertext }: { ciphertext: string }): Property => JSON.parse(Buffer.from(ciphertext.slice(3), 'hex').toString('utf8')) as Property;
 
-/** Every secret in a value as `made` says. */
+/** Maps every secret inside a value. */
 export function secretsAs(value: Property, made: (secret: { ciphertext: string }) => Property): Property {
   if (isSecret(value)) return made(value);
   if (Array.isArray(value)) return value.map((one: Property) => secretsAs(one, made));
@@ -21,7 +21,7 @@ export function secretsAs(value: Property, made: (secret: { ciphertext: string }
   return Object.fromEntries(Object.entries(value).map(([key, held]) => [key, secretsAs(held as Property, made)]));
 }
 
-/** As an event writes it, as a document does, as an export with `--show-secrets` does, and in clear. */
+/** Secret formats for events, JSON documents, `--show-secrets` exports and plain text. */
 export const wrapped = (value: Property): Property => secretsAs(value, () => ({ [wrapKey]: signature, ciphertext: '[secret]' }));
 export const blinded = (value: Property): Property => secretsAs(value, () => '[secret]');
 export const disclosed = (value: Property): Property => secretsAs(value, (one) => ({ [wrapKey]: signature, plaintext: JSON.stringify(opened(one)) }));

@@ -15,7 +15,7 @@ export function planOf(steps: readonly Step[]): object {
   return { manifest: { time: '2026-11-30T20:00:00Z', magic: 'm', version: 'v3.259.0' }, config: {}, resourcePlans: Object.fromEntries(plans) };
 }
 
-/** The refusal of a saved plan, with its values in clear, as the recording has it. */
+/** The plan violation message, which contains unmasked values as in the recording. */
 export function violation(plan: SavedPlan, step: Step): string | undefined {
   const planned = plan.resourcePlans[step.urn];
   if (planned === undefined) return `resource ${step.urn} violates plan: resource is not in plan`;
@@ -27,7 +27,7 @@ export function violation(plan: SavedPlan, step: Step): string | undefined {
     : `resource ${step.urn} violates plan: properties changed: ~~${moved}[{${String(was[moved])}}!={${String(is[moved])}}]`;
 }
 
-/** What the plan would have changed, and nothing was asked for. */
+/** A planned change that the program no longer requests. */
 export function unmet({ resourcePlans }: SavedPlan, steps: readonly Step[]): { readonly urn: string; readonly fault: string } | undefined {
   const found = Object.entries(resourcePlans).find(
     ([urn, { steps: planned }]) => planned.some((op) => op !== 'same') && !steps.some((step) => step.urn === urn),

@@ -19,41 +19,40 @@ export interface Recorded {
 export interface StackState {
   readonly resources: readonly Recorded[];
   readonly outputs: Properties;
-  /** URNs of operations that were cut off. */
+  /** URNs of interrupted operations. */
   readonly pending: readonly string[];
 }
 
-/** How this Pulumi misbehaves, and who else is at work. */
 export interface Mischief {
   readonly version?: string;
   /** Flags that this release does not know. */
   readonly unknownFlags?: readonly string[];
-  /** By the command's first word: what is written, and how it ends, in place of what would be. `bytes`: so much noise. */
+  /** Overrides a command's output and exit code. `bytes` adds that much filler. */
   readonly plays?: Readonly<Record<string, { readonly stdout?: string; readonly stderr?: string; readonly exit: number; readonly bytes?: number }>>;
-  /** `<op>:<name>`: this step fails; says this. */
+  /** Error messages by `<op>:<name>`. */
   readonly fails?: Readonly<Record<string, string>>;
-  /** `<op>:<name>`: the process is killed in the middle of this step, or hangs in it until it is asked to end. */
+  /** The `<op>:<name>` step during which the process crashes or hangs. */
   readonly dies?: string;
   readonly hangs?: string;
-  /** Reads of these names fail, or are never come to. */
+  /** Resources whose refresh fails or is never reached. */
   readonly unreadable?: readonly string[];
   readonly unreached?: readonly string[];
   readonly locked?: string;
-  /** Before the command of this name is run, these values are set in the world: somebody was at the console meanwhile. */
+  /** An outside change made just before the named command. */
   readonly meanwhile?: { readonly before: string; readonly name: string; readonly outputs: Properties };
-  /** The events of an update leave out those of this name. */
+  /** A resource to omit from update events. */
   readonly omits?: string;
   readonly passphrase?: string;
 }
 
-/** A backend of one's own with what is live beside it, in one folder: `state`, `world` and `mischief`. */
+/** A folder with the state, live resources and fault settings. */
 export interface Backend {
   read(stack: string): StackState | undefined;
   write(stack: string, state: StackState): void;
   world(): Record<string, Properties>;
   setWorld(world: Readonly<Record<string, Properties>>): void;
   readonly mischief: Mischief;
-  /** Leaves word for a test that waits. */
+  /** Writes a marker for a waiting test. */
   note(name: string): void;
 }
 

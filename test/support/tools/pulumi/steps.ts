@@ -20,7 +20,7 @@ export const rootUrn = (stack: string, project: string): string => urnOf(stack, 
 export const urnOf = (stack: string, project: string, type: string, name: string): string => `urn:pulumi:${short(stack)}::${project}::${type}::${name}`;
 const short = (stack: string): string => stack.split('/').at(-1) ?? stack;
 
-/** What has to be done so that what is recorded becomes what the program asks for. */
+/** The steps from the recorded state to the program's desired state. */
 export function stepsTo(project: Project, stack: string, state: StackState, destroys: boolean): Step[] {
   const wanted = destroys ? [] : project.resources;
   const made = wanted.flatMap((one) => stepsOf(one, stack, project, state));
@@ -56,10 +56,10 @@ function stepsOf(one: Wanted, stack: string, project: Project, state: StackState
   return parts;
 }
 
-/** The old one of a replacement goes when everything else is made. */
+/** A replaced resource is deleted after all other steps. */
 const deletedLater = (step: Step): Step[] => (later.has(step) && step.op === 'replace' ? [{ ...step, op: 'delete-replaced' }] : []);
 
-/** `${<resource>.<property>}` as what is recorded of it, and unknown where nothing is. */
+/** Resolves `${<resource>.<property>}` from the state, or to unknown. */
 export function linked(value: Property, project: Project, stack: string, state: StackState): Property {
   if (isSecret(value)) return value as unknown as Property;
   if (typeof value === 'string') {

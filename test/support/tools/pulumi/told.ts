@@ -2,7 +2,7 @@ import { blinded, type Property, wrapped } from './property.ts';
 import type { Properties, Recorded } from './stack.ts';
 import type { Step } from './steps.ts';
 
-/** How a run is told: as one document at its end, as events of one line, or as events over several lines. */
+/** The output format: one JSON document, single-line events or multi-line events. */
 export type Form = 'document' | 'stream' | 'wide';
 
 export interface Teller {
@@ -19,11 +19,11 @@ interface Telling {
   readonly config: Properties;
   readonly write: (text: string) => void;
   readonly omits?: string | undefined;
-  /** A refresh alone counts what it found; one beside an update does not. */
+  /** Only a standalone refresh counts its findings. */
   readonly refreshes?: boolean;
 }
 
-/** Writes what Pulumi 3.259 writes of a run, in the shapes of the recordings. */
+/** Writes output in the shapes recorded from Pulumi 3.259. */
 export function openTeller({ form, planning, config, write, omits, refreshes = false }: Telling): Teller {
   let sequence = 0;
   const counts = new Map<string, number>();

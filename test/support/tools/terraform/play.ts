@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What one call of the recorded tool does. Everything but `hangs` and `dies` goes with an exit status, 0 where none is named. */
+/** The fake tool's response to one call. The exit status defaults to 0. */
 export interface Answer {
   readonly stdout?: string;
   /** A recording, below test/recordings. */
@@ -15,17 +15,17 @@ export interface Answer {
   /** Writes so many MB to its standard output. */
   readonly floods?: number;
   readonly hangs?: true;
-  /** How often it has to be told that it is to end. */
+  /** The number of interrupts needed to stop it. */
   readonly hears?: number;
-  /** It does not hear that it is to end. */
+  /** Ignores interrupts. */
   readonly deaf?: true;
-  /** Killed after what it has written. */
+  /** Crashes after writing its output. */
   readonly dies?: true;
 }
 
 export type Call = 'version' | 'init' | 'state pull' | 'state push' | 'plan' | 'show plan' | 'show state' | 'apply' | `workspace ${'list' | 'new' | 'delete'}`;
 
-/** Several answers: one a call, and the last of them for every further one. */
+/** A list gives one response per call, and the last one repeats. */
 export type Play = Readonly<Partial<Record<Call, Answer | readonly Answer[]>>>;
 
 export interface Called {
@@ -35,7 +35,7 @@ export interface Called {
   readonly cwd: string;
   readonly environment: Readonly<Record<string, string>>;
   readonly varFiles: readonly string[];
-  /** What the plan file held that it was given. */
+  /** The content of the plan file argument. */
   readonly plan?: string;
 }
 

@@ -1,7 +1,4 @@
-/**
- * Stands in for `terraform` and `tofu` in tests: plays what a play says for each call, which is what the real tool once wrote, or what one
- * that lies, hangs, floods or dies would. Every call is noted with its arguments, the names of its variables, and its folder.
- */
+/** A fake `terraform` and `tofu` that replays recorded or faulty output. Logs each call's arguments, variable names and folder. */
 import { appendFileSync, createReadStream, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
@@ -59,7 +56,7 @@ function callOf([first, second, ...rest]) {
   return first;
 }
 
-/** As much as somebody wants, at the pace at which it is read. */
+/** Writes filler, respecting backpressure. */
 async function flood(megabytes) {
   const chunk = `${'x'.repeat(1023)}\n`.repeat(1024);
   for (let count = 0; count < megabytes; count += 1) {

@@ -5,17 +5,17 @@ import { play } from './interleave.ts';
 
 const root = new URL('../../../', import.meta.url);
 
-/** All of them are played by `node test/simulation/interleaving/weave.ts`. */
+/** All of them are played by `node test/simulation/interleaving/run.ts`. */
 const here = 150;
 const long = 300_000;
 
-test(`of ${here} interleavings of ticks, edits, scans and runs, each tick ends once, and the body says what the table says (R2.20, R2.21, I4, I7, I10, I11)`, {
+test(`in ${here} interleavings, each dashboard request ends once and the issue matches the table (R2.20, R2.21, I4, I7, I10, I11)`, {
   timeout: long,
 }, async () => {
   const tally: Record<string, number> = {};
   for (let seed = 0; seed < here; seed += 1) {
     const { broken, trace, tally: ends } = await play(seed);
-    expect(broken, `${trace.join('\n')}\ntell it again: node test/simulation/interleaving/weave.ts --seed ${seed}`).toEqual([]);
+    expect(broken, `${trace.join('\n')}\nreproduce with: node test/simulation/interleaving/run.ts --seed ${seed}`).toEqual([]);
     for (const [end, times] of Object.entries(ends)) tally[end] = (tally[end] ?? 0) + times;
   }
   expect(tally['applied']).toBeGreaterThan(here / 4);
@@ -23,9 +23,9 @@ test(`of ${here} interleavings of ticks, edits, scans and runs, each tick ends o
   expect(tally['taken back']).toBeGreaterThan(0);
 });
 
-/** What the interleavings say of a mutant, in a process of its own: the first that breaks something ends it. */
+/** Runs interleavings against a mutant in a child process, until the first violation. */
 async function saidOf(mutant: string, from: number): Promise<string> {
-  const child = spawn(process.execPath, ['--import', './test/mutation/register.ts', 'test/simulation/interleaving/weave.ts', '--from', String(from)], {
+  const child = spawn(process.execPath, ['--import', './test/mutation/register.ts', 'test/simulation/interleaving/run.ts', '--from', String(from)], {
     cwd: root,
     env: { ...process.env, LOCKKEEPER_MUTANT: mutant },
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -36,7 +36,7 @@ async function saidOf(mutant: string, from: number): Promise<string> {
   return Buffer.concat(parts).toString();
 }
 
-describe('the oracle bites', () => {
+describe('mutants are caught', () => {
   test.each(dashboardMutants.map(({ name, codes, firstSeed = 0 }) => [name, codes, firstSeed] as const))('%s', { timeout: long }, async (name, codes, from) => {
     const said = await saidOf(name, from);
     expect(

@@ -1,7 +1,4 @@
-/**
- * Plays interleavings and prints how they ended: `node test/simulation/interleaving/weave.ts`, from a seed on (`--from`), so many of them (`--count`). One alone is
- * told step by step (`--seed`). Exits with 1 at the first that breaks something, and says what tells it again.
- */
+/** Runs `--count` interleavings starting at seed `--from`, or one with a trace (`--seed`). Exits with 1 at the first violation. */
 import { parseArgs } from 'node:util';
 import { play } from './interleave.ts';
 
@@ -16,7 +13,7 @@ for (let seed = from; seed < from + count; seed += 1) {
   if (values.seed !== undefined) console.log(played.trace.join('\n'));
   if (played.broken.length === 0) continue;
   broken += 1;
-  console.log(`interleaving ${seed} broke:\n  ${played.broken.join('\n  ')}\ntell it again: node test/simulation/interleaving/weave.ts --seed ${seed}`);
+  console.log(`interleaving ${seed} broke:\n  ${played.broken.join('\n  ')}\nreproduce with: node test/simulation/interleaving/run.ts --seed ${seed}`);
   if (!values.all) break;
 }
 const cpu = process.cpuUsage();
