@@ -278,7 +278,7 @@ describe('an ignored or rejected delivery', () => {
     [401, 'a missing signature', { signature: null }],
     [401, 'an empty signature', { signature: '' }],
     [400, 'broken JSON before an event that is not handled', { body: '{', event: 'watch', repositories: notAllowed }],
-    [400, 'JSON that is no object', { body: '[]' }],
+    [400, 'JSON that is not an object', { body: '[]' }],
     [400, 'no body at all', { body: '' }],
     [400, 'a form instead of JSON', { body: 'payload=%7B%7D' }],
     [204, 'an event that is not handled before the allow-list', { event: 'watch', repositories: notAllowed }],
@@ -298,11 +298,7 @@ describe('an ignored or rejected delivery', () => {
       { body: sample('github-check-run').replace('3f1c9a7e5b2d4860a1c3e5f708192a3b', ''), event: 'check_run' },
     ],
     [204, 'a check that only ended', { body: sample('github-check-run').replace('rerequested', 'completed'), event: 'check_run' }],
-    [
-      204,
-      'a button of a check that is none of ours',
-      { body: sample('github-check-run-pressed').replace('a:3f2a9c81e4d0Vb3x_Q', 'fix-lint'), event: 'check_run' },
-    ],
+    [204, 'a button on a foreign check', { body: sample('github-check-run-pressed').replace('a:3f2a9c81e4d0Vb3x_Q', 'fix-lint'), event: 'check_run' }],
     [
       204,
       'a comment that approves two plans',
@@ -324,7 +320,7 @@ describe('an ignored or rejected delivery', () => {
     [204, 'an issue that a person opened', { body: sample('github-issues').replace('"type": "Bot"', '"type": "User"'), event: 'issues' }],
     [
       204,
-      'an issue of an app that is no dashboard',
+      'an app’s issue that is not the dashboard',
       { body: sample('github-issues').replaceAll('lockkeeper:dashboard', 'renovate:dashboard'), event: 'issues' },
     ],
     [

@@ -88,7 +88,7 @@ test.each<[string, (request: SlackRequest) => APIGatewayProxyEventV2]>([
   ['a signature of another version', (request) => forged(request, { 'x-slack-signature': String(request.headers['x-slack-signature']).replace('v0', 'v1') })],
   ['a changed body', (request) => eventOf({ ...request, body: request.body.replace('approve', 'reject%20') })],
   ['another time than was signed', (request) => forged(request, { 'x-slack-request-timestamp': '1767225601' })],
-  ['a time that is no number', (request) => forged(request, { 'x-slack-request-timestamp': '1e9' })],
+  ['a non-numeric timestamp', (request) => forged(request, { 'x-slack-request-timestamp': '1e9' })],
 ])('%s is refused, and nothing is stored [SEC-61]', async (_what, tamper) => {
   const { take, click, calls } = open();
   expect(await take(tamper(click()))).toBe(401);
@@ -144,8 +144,8 @@ test('a storage or queue failure returns an error to Slack', async () => {
 
 test.each<[string, object]>([
   ['another button', approve({ action_id: 'somebody-elses' })],
-  ['a button whose value is none of ours', approve({ value: '{}' })],
-  ['a digest that is none', approve({ value: JSON.stringify({ repository: '7101', ...question, digest: 'b' }) })],
+  ['a button with an unknown value', approve({ value: '{}' })],
+  ['an invalid digest', approve({ value: JSON.stringify({ repository: '7101', ...question, digest: 'b' }) })],
   ['a dialog', { type: 'view_submission', team: { id: 'T0000ACME' }, user: { id: 'U0000ROBIN' } }],
 ])('%s is acknowledged and ignored', async (_what, payload) => {
   const { take, click, calls } = open();

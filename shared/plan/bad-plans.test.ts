@@ -56,8 +56,8 @@ const files: readonly BadPlan[] = [
 
 const aliases: readonly BadPlan[] = [
   ['names no anchor', withValue('A: *nobody'), 'PLAN_PARSE', 13, 10, '`*nobody` has no matching anchor above it'],
-  ['stands inside its own anchor', 'version: 1\nchanges: &all [ *all ]\n', 'PLAN_PARSE', 2, 17, 'inside its own anchor'],
-  ['is merged though it is no map', withValue('<<: [1]'), 'PLAN_PARSE', 13, 11, '`<<` merges maps'],
+  ['is used inside its own anchor', 'version: 1\nchanges: &all [ *all ]\n', 'PLAN_PARSE', 2, 17, 'inside its own anchor'],
+  ['is merged but is not a map', withValue('<<: [1]'), 'PLAN_PARSE', 13, 11, '`<<` merges maps'],
   // 1,007 values precede the first alias and each alias adds 1,002, so the 498th exceeds 500,000.
   [
     'is written a thousand times',
@@ -177,12 +177,12 @@ const values: readonly BadPlan[] = [
     'use `db.branch_id`, `db.connection_string` or `db.host`',
   ],
   ['refers by number', withValue('A: { from: 5 }'), 'PLAN_INVALID', 13, 18, '`from` takes text, not a number'],
-  ['has a key beside from', withValue('A: { from: db.host, default: x }'), 'PLAN_INVALID', 13, 27, '`default` cannot be combined with `from`'],
-  ['has a key beside secret', withValue('A: { cache: 1, secret: env://A }'), 'PLAN_INVALID', 13, 12, '`cache` cannot be combined with `secret`'],
-  ['has a key beside keep', withValue('A: { keep: true, secret: [a] }'), 'PLAN_INVALID', 13, 24, '`secret` cannot be combined with `keep`'],
+  ['has an extra key next to from', withValue('A: { from: db.host, default: x }'), 'PLAN_INVALID', 13, 27, '`default` cannot be combined with `from`'],
+  ['has an extra key next to secret', withValue('A: { cache: 1, secret: env://A }'), 'PLAN_INVALID', 13, 12, '`cache` cannot be combined with `secret`'],
+  ['has an extra key next to keep', withValue('A: { keep: true, secret: [a] }'), 'PLAN_INVALID', 13, 24, '`secret` cannot be combined with `keep`'],
   ['keeps with yes', withValue('A: { keep: yes }'), 'PLAN_INVALID', 13, 18, 'write `{ keep: true }`'],
   ['keeps with false', withValue('A: { keep: false }'), 'PLAN_INVALID', 13, 18, 'not `false`'],
-  ['names a secret in a scheme nobody knows', withValue('A: { secret: vault://x }'), 'PLAN_INVALID', 13, 20, 'no secret source `vault://`'],
+  ['names a secret with an unknown scheme', withValue('A: { secret: vault://x }'), 'PLAN_INVALID', 13, 20, 'no secret source `vault://`'],
   ['names a secret of another scheme in another form', withValue('A: { secret: op://v }'), 'PLAN_INVALID', 13, 20, 'write `op://vault/item/field`'],
   ['names a variable that cannot be one', withValue('A: { secret: "env://A B" }'), 'PLAN_INVALID', 13, 20, 'write `env://NAME`'],
   ['names a secret without a scheme', withValue('A: { secret: STRIPE_KEY }'), 'PLAN_INVALID', 13, 20, 'write `{ secret: env://NAME }`'],
@@ -192,7 +192,7 @@ const values: readonly BadPlan[] = [
   ['fills in with digits', withValue('A: "${ctx.env2}"'), 'CTX_NULL', 13, 10, 'did you mean `${ctx.env}`?'],
   ['fills in from the environment', withValue('A: "${env.HOME}"'), 'CTX_NULL', 13, 10, 'unknown placeholder `${env.HOME}`: secrets cannot be interpolated'],
   ['fills in a secret', withValue('A: "postgres://${secret:env://PW}@h"'), 'CTX_NULL', 13, 10, 'write `{ secret: env://PW }`'],
-  ['fills in what nobody knows', withValue('A: "${pr}"'), 'CTX_NULL', 13, 10, 'write `${ctx.env}`, `${ctx.scope}`'],
+  ['uses an unknown placeholder', withValue('A: "${pr}"'), 'CTX_NULL', 13, 10, 'write `${ctx.env}`, `${ctx.scope}`'],
   ['names a line without its prefix', withValue('A: "${db.host}"'), 'CTX_NULL', 13, 10, '`${lines.<id>.<output>}`'],
   ['names a line and no output', withValue('A: "${lines.db}"'), 'CTX_NULL', 13, 10, 'unknown placeholder `${lines.db}`'],
   ['names in a text a line that is not there', withValue('A: "https://${lines.dbb.host}/x"'), 'REF_UNKNOWN', 13, 10, 'did you mean `db`?'],

@@ -54,7 +54,7 @@ const drift: readonly BadPolicy[] = [
     40,
     'wildcards are not supported: a path already includes everything below it, so write `values`',
   ],
-  ['ignores what is no path', inProduction('drift: { ignore: [{ line: a, path: "a..b", reason: r }] }'), 4, 40, '`a..b` is not a valid path'],
+  ['ignores an invalid path', inProduction('drift: { ignore: [{ line: a, path: "a..b", reason: r }] }'), 4, 40, '`a..b` is not a valid path'],
   ['shows a type without a path', inProduction('drift: { show: ["aws_*"] }'), 4, 21, 'or `*` for all non-sensitive values'],
 ];
 
@@ -76,10 +76,10 @@ const plans: readonly BadPolicy[] = [
 ];
 
 const events: readonly BadPolicy[] = [
-  ['names an event nobody sends', file('events: { pull_requests: [preview] }\n'), 2, 11, 'did you mean `pull_request`?'],
+  ['names an unknown event', file('events: { pull_requests: [preview] }\n'), 2, 11, 'did you mean `pull_request`?'],
   ['gives an event one environment as text', file('events:\n  push: production\n'), 3, 9, 'write `push: [production]`'],
   ['misspells an environment', file('events: { push: [prodution] }\n'), 2, 18, 'did you mean `production`?'],
-  ['names an environment nobody declares', file('events: { pull_request: [qa] }\n'), 2, 26, 'or give it a block under `environments`'],
+  ['names an undeclared environment', file('events: { pull_request: [qa] }\n'), 2, 26, 'or give it a block under `environments`'],
   ['names an environment twice', file('events: { push: [production, production] }\n'), 2, 30, 'already listed at 2:18'],
   ['lets pull requests into production', file('events: { pull_request: [production] }\n'), 2, 26, 'list it under `push`'],
   ['lets pull requests of one plan into production', plan('{ name: main, path: a.yaml, events: { pull_request: [production] } }'), 3, 58, 'unreviewed code'],
@@ -161,8 +161,8 @@ const lists: readonly BadPolicy[] = [
   ['gives a block a key without a value', inProduction('providers: { vercel: [{ project: }] }'), 4, 38, 'is missing'],
   ['names a credential with its scheme', inProduction('credentials: ["env://NEON_API_KEY"]'), 4, 19, 'without a scheme'],
   ['names one credential as text', inProduction('credentials: NEON_API_KEY'), 4, 18, 'write `credentials: [NEON_API_KEY]`'],
-  ['reads with a credential that is no name', inProduction('read_credentials: { NEON_API_KEY: "a b" }'), 4, 39, 'expected a variable name'],
-  ['reads for a credential that is no name', inProduction('read_credentials: { "a b": NEON_READ_KEY }'), 4, 25, 'expected a variable name'],
+  ['has an invalid read_credentials value', inProduction('read_credentials: { NEON_API_KEY: "a b" }'), 4, 39, 'expected a variable name'],
+  ['has an invalid read_credentials key', inProduction('read_credentials: { "a b": NEON_READ_KEY }'), 4, 25, 'expected a variable name'],
   ['names a channel by its name', inProduction('slack: { channel: "#releases" }'), 4, 23, 'expected a Slack channel id'],
   ['names no channel', inProduction('slack: { mention: S0614TZR7 }'), 4, 12, 'is missing: write text, as in `C024BE91L`'],
   ['calls a person for a group', inProduction('slack: { channel: C024BE91L, mention: U024BE7LH }'), 4, 43, 'a Slack user group id'],

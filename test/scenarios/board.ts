@@ -1,4 +1,4 @@
-/** The dashboard issue as scenarios see it: its body, the rows behind it, and what became of ticks. */
+/** Reads dashboard state for expectations. */
 
 import type { DashboardRequest } from '../../shared/store/dashboard/dashboard-request.ts';
 import { type Row, rowState } from '../../shared/store/dashboard/row.ts';
@@ -12,22 +12,20 @@ export function boardOf({ house }: Stage): { readonly number: number; readonly b
   return { number: issue.number, body: issue.body.replaceAll('\r\n', '\n') };
 }
 
-/** State of every row, by environment; of a stack's own, by environment and line: `preview/net`. */
+/** Row states by environment, or by `<environment>/<line>` for a stack. */
 export const rowsOf = ({ house }: Stage): Record<string, string> =>
   Object.fromEntries(itemsOf<Row>(house, 'ROW#').map((row) => [nameOf(row), row.open?.rests === 'asking' ? `${rowState(row)}, asking` : rowState(row)]));
 
 const nameOf = ({ environment, line }: Row): string => (line === undefined ? environment : `${environment}/${line}`);
 
-/** Every tick as `box state`, in the order in which they were made. */
+/** Each dashboard request as `<checkbox> <state>`, oldest first. */
 export const ticksOf = ({ house }: Stage): string[] =>
   itemsOf<DashboardRequest>(house, 'TICK#')
     .toSorted((a, b) => (a.at === b.at ? a.no - b.no : a.at < b.at ? -1 : 1))
     .map(({ box, state }) => `${box} ${state}`);
 
-/** Boxes that stand ticked in the body. */
 export const tickedOf = (stage: Stage): number => (boardOf(stage).body.match(/^- \[x\]/gm) ?? []).length;
 
-/** What was written under the issue, all of it. */
 export function toldOn(stage: Stage): string {
   const { number } = boardOf(stage);
   const [repository] = stage.house.sim.state().github.repositories;

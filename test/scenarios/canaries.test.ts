@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await cloud.stop();
   process.stderr.write(
-    `looked through for ${canaries.length} canaries in ${played} scenarios, of which ${carried} wrote them and ${quoting} had them quoted:\n${tallyText(tally)}\n`,
+    `searched for ${canaries.length} canaries in ${played} scenarios, of which ${carried} wrote them and ${quoting} had them quoted:\n${tallyText(tally)}\n`,
   );
 });
 
@@ -28,7 +28,7 @@ const scenarios = scenarioFiles().flatMap((file, number) => {
   return scenario ? [{ file, scenario }] : [];
 });
 
-it.each(scenarios)('$file lets no canary out, whatever shape it has (I1, R1.103, R1.104)', async ({ scenario }) => {
+it.each(scenarios)('$file leaks no canary (I1, R1.103, R1.104)', async ({ scenario }) => {
   const written = new Set<string>();
   const { leaks, stage } = await playForLeaks(cloud, scenario, tally);
   for (const { body } of stage.house.sim.requests({ provider: 'vercel' })) for (const { name } of canaries) if (body.includes(`"${name}"`)) written.add(name);
@@ -38,13 +38,13 @@ it.each(scenarios)('$file lets no canary out, whatever shape it has (I1, R1.103,
   expect(leaks).toEqual([]);
 });
 
-/** Those in which a stack comes to an end of its own: each end stores and shows other things. */
+/** One scenario per stack outcome, because each outcome stores and shows different data. */
 const stacks = scenarioFiles().flatMap((file) => {
   const scenario = /^stacks\/(killed|removal-asked|secrets|state-moved)/.test(file) && withCanariesInStacks(readScenario(join(import.meta.dirname, file)));
   return scenario ? [{ file, scenario }] : [];
 });
 
-it.each(stacks)('$file lets no canary out of the variables, the state, the plan and the words of a stack’s tool (I1)', async ({ scenario }) => {
+it.each(stacks)('$file leaks no canary through a tool’s variables, state, plan or output (I1)', async ({ scenario }) => {
   const { leaks, stage } = await playForLeaks(cloud, scenario, tally);
   const given = stage.house.stacks.runner.began.flatMap(({ work }) => Object.keys(work.variables));
   expect(canaries.filter(({ name }) => !given.includes(name))).toEqual([]);
@@ -53,7 +53,7 @@ it.each(stacks)('$file lets no canary out of the variables, the state, the plan 
 
 const everything = (stage: Stage): string[] => stage.house.bucket.keys().flatMap((key) => stage.house.bucket.bodies(key));
 
-it('most scenarios really sent them to Vercel, and every sink was looked through (I1)', () => {
+it('most scenarios sent the canaries to Vercel, and every sink was searched (I1)', () => {
   expect(played).toBeGreaterThanOrEqual(50);
   expect(carried / played).toBeGreaterThan(0.6);
   expect(quoting / played).toBeGreaterThan(0.4);

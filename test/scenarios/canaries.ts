@@ -1,4 +1,4 @@
-/** Values that must be seen nowhere: planted into every scenario. */
+/** Secret values planted in every scenario. They must never appear in any output. */
 
 export const credentials: readonly (readonly [string, string])[] = [
   ['preview/NEON_API_KEY', 'canary-neon-7f3b9a1c5d'],
@@ -12,7 +12,7 @@ export const credentials: readonly (readonly [string, string])[] = [
   ['production/CLERK_SECRET_KEY', 'canary-clerk-production-08f4'],
 ];
 
-/** What somebody had put where a scenario's line writes over it. */
+/** Pre-existing provider values that a scenario overwrites. */
 export const foundSecrets: readonly (readonly [string, string])[] = [['a value that was found', 'canary-found-8e1c4b7a60']];
 
 /** Secrets that a plan of any scenario may use. */

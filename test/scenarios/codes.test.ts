@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { codes } from '../../shared/errors/codes.ts';
@@ -6,24 +5,30 @@ import { codesIn } from './codes-expected.ts';
 import { scenarioFiles } from './run-files.ts';
 import { readScenario } from './scenario.ts';
 
-const decision = join(import.meta.dirname, '..', '..', 'docs/adr/0035-codes-without-a-scenario.md');
-
-/** Codes that the decision names, each in the first column of its table. */
-const named = (): string[] => [...readFileSync(decision, 'utf8').matchAll(/^\| `([A-Z_]+)` \|/gm)].map(([, code]) => code ?? '');
+/** Codes that no scenario expects, by reason. They are tested next to the code that raises them. */
+const exempt: readonly string[] = Object.values({
+  'needs an AWS account or a CloudFormation template': ['STACK_UNKNOWN', 'AWS_ACCESS', 'STACK_INCOMPLETE', 'TEMPLATE_UNSUPPORTED'],
+  'needs a checkout or a local state folder': ['STACK_EXISTS', 'STATE_FOLDER', 'STATE_MISSING', 'STATE_EPHEMERAL', 'GIT_FAILED', 'INIT_INCOMPLETE'],
+  'needs a real tool or state backend': ['STATE_NOT_KEPT', 'STATE_NOT_LOCKED', 'WORKSPACE_KEPT', 'TOOL_WARNING'],
+  'needs --sim': ['STACK_NOT_SIMULATED'],
+  'needs input that no step produces': ['SOURCE_TOO_LARGE', 'KEY_INVALID', 'MESSAGE_UNREADABLE', 'DRIFT_RECORD_INVALID'],
+  'is replaced by the new plan, so scenarios expect `stops` instead': ['PLAN_STALE'],
+  'indicates a bug': ['INTERNAL'],
+}).flat();
 
 const expected = new Set(scenarioFiles().flatMap((file) => codesIn(readScenario(join(import.meta.dirname, file)))));
 
-it('has at least 150 files, each in the folder of its area and with a name of its own (R1.112, R1.114)', () => {
+it('has at least 150 uniquely named scenarios, grouped by area (R1.112, R1.114)', () => {
   const names = scenarioFiles().map((file) => readScenario(join(import.meta.dirname, file)).name);
   expect(names.length).toBeGreaterThanOrEqual(150);
   expect(names.length - new Set(names).size).toBe(0);
   expect(scenarioFiles().filter((file) => file.split('/').length !== 2)).toEqual([]);
 });
 
-it('expects every code in a scenario, but for those that a decision names', () => {
-  expect(Object.keys(codes).filter((code) => !expected.has(code) && !named().includes(code))).toEqual([]);
+it('covers every error code that is not exempt', () => {
+  expect(Object.keys(codes).filter((code) => !expected.has(code) && !exempt.includes(code))).toEqual([]);
 });
 
-it('names no code in the decision that does not exist, or that a scenario expects', () => {
-  expect(named().filter((code) => !Object.hasOwn(codes, code) || expected.has(code))).toEqual([]);
+it('exempts no unknown or covered code', () => {
+  expect(exempt.filter((code) => !Object.hasOwn(codes, code) || expected.has(code))).toEqual([]);
 });

@@ -1,7 +1,4 @@
-/**
- * How what happened differs from what was expected, one line each; none where it does not. A map's other keys do not matter, a
- * list is whole. In a text `~` asks for a part, `*` for anything.
- */
+/** Returns one message per difference. Maps may have extra keys, and lists must match exactly. `~text` matches a substring and `*` matches any value. */
 export function differences(expected: unknown, actual: unknown, at: string): string[] {
   if (expected === undefined) return [];
   if (expected === null) return actual === null || actual === undefined ? [] : [`${at}: expected nothing, was ${shown(actual)}`];
@@ -23,7 +20,7 @@ function listDifferences(expected: readonly unknown[], actual: unknown, at: stri
   return expected.flatMap((one, index) => differences(one, actual[index], `${at}[${index}]`));
 }
 
-/** Which parts a text lacks, or has although it must not. */
+/** Checks for required substrings, and for forbidden ones prefixed with `!`. */
 export function partDifferences(wanted: string | readonly string[] | undefined, text: string, at: string): string[] {
   return (typeof wanted === 'string' ? [wanted] : (wanted ?? [])).flatMap((part) => {
     if (part.startsWith('!')) return text.includes(part.slice(1)) ? [`${at}: expected no ${shown(part.slice(1))} in ${shown(text)}`] : [];

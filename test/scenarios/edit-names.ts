@@ -1,4 +1,4 @@
 import { type EditName, edits } from '../../infra/simulator/control/edits.ts';
 
-/** What people can do in the fake cloud, by name. */
+/** Names of the simulator's external edits. */
 export const editNames = Object.keys(edits) as [EditName, ...EditName[]];

@@ -1,4 +1,4 @@
-/** What holds after every step, whatever the scenario is about. */
+/** Invariants checked after every step of every scenario. */
 
 import { type Entry, isOneTimeEntry } from '../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../shared/model/ledger/identity.ts';
@@ -14,7 +14,7 @@ import { type Stage, settle } from './stage.ts';
 const isLedger = (item: Item): boolean => item.sk.startsWith('LEDGER#');
 const entriesIn = (items: readonly Item[]): Entry[] => items.filter(isLedger).flatMap((item) => item['entries'] as Entry[]);
 
-/** What the providers hold and what the ledger says of it, to be compared with later. */
+/** Provider resources and ledger contents at one point in time. */
 export interface Snapshot {
   /** Every resource as JSON, by its provider's id. */
   readonly resources: ReadonlyMap<string, string>;
@@ -38,7 +38,7 @@ export function snapshot({ house }: Stage): Snapshot {
   };
 }
 
-/** I5: what was in no ledger before and is in none now is as it was. */
+/** I5: unmanaged resources are unchanged. */
 export function touched(was: Snapshot, is: Snapshot): string[] {
   return [...was.resources].flatMap(([id, before]) => {
     if (was.managed.has(id) || is.managed.has(id)) return [];
@@ -49,7 +49,7 @@ export function touched(was: Snapshot, is: Snapshot): string[] {
   });
 }
 
-/** I6: every chain of receipts parses and has no gap. Chains that a scenario has tampered with are its own business. */
+/** I6: every receipt chain parses and has no gap. Skipped if the scenario tampers with receipts. */
 export async function brokenChains({ house }: Stage, tampered: boolean): Promise<string[]> {
   if (tampered) return [];
   const keys = house.bucket.keys().filter((key) => /^receipts\/.*\/latest\.json$/.test(key));
@@ -57,25 +57,25 @@ export async function brokenChains({ house }: Stage, tampered: boolean): Promise
   return found.flatMap((chain) => (chain?.broken === undefined ? [] : [`I6: ${chain.broken}`]));
 }
 
-/** What holds once everything has come to rest: leases given back, no work left over, no open intent, claims and entries agreeing. */
+/** Once idle, no lease, work item or intent remains, and claims match ledger entries. */
 export function untidy({ house }: Stage): string[] {
   const items = house.memory.items();
   const runs = items.filter((item) => item['item'] === 'run') as unknown as Run[];
   const moving = runs.filter(({ phase }) => phase !== 'done' && phase !== 'waiting' && phase !== 'awaiting');
-  if (moving.length > 0) return moving.map(({ id, phase }) => `I11: run ${id} does not come to rest: it is ${phase}`);
+  if (moving.length > 0) return moving.map(({ id, phase }) => `I11: run ${id} is stuck in phase ${phase}`);
   const done = new Set(runs.filter(({ phase }) => phase === 'done').map(({ id }) => `RUN#${id}`));
   const held = items.filter((item) => item.sk === 'LEASE' && item['released'] !== true && runs.some(({ id }) => id === item['holder']));
   const sealed = new Set(stillSealed(items));
   const left = items.filter((item) => done.has(item.pk) && (item.sk.startsWith('OPEN#') || sealed.has(item)));
   const owned = items.filter(isLedger).flatMap((item) =>
-    // What was done once has no claim: nothing at a provider stands behind it.
+    // One-time actions have no provider resource, and so no claim.
     (item['entries'] as Entry[])
       .filter((entry) => !isOneTimeEntry(entry))
       .map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}`),
   );
   const claimed = items.filter(({ sk }) => sk === 'CLAIM').map((item) => `${item.pk.slice('CLAIM#'.length)} ${String(item['scope'])} ${String(item['line'])}`);
   return [
-    ...held.map(({ pk }) => `P3: the lease ${pk} was not given back`),
+    ...held.map(({ pk }) => `P3: the lease ${pk} was not released`),
     ...left.map(({ pk, sk }) => `P1: ${pk} ${sk} was left over`),
     ...entriesIn(items)
       .filter(({ createdBy }) => createdBy === 'intent')
@@ -85,10 +85,7 @@ export function untidy({ house }: Stage): string[] {
   ];
 }
 
-/**
- * R1.61, R1.82: after an apply, however it ended, nothing that its lines name counts as wanted by nobody. The lines' own results tell what
- * they name: a line that never said it is passed over.
- */
+/** R1.61, R1.82: after any apply, no resource listed in a line's result is an orphan. */
 export function forsaken({ house }: Stage, run: Run | undefined): string[] {
   if (run?.phase !== 'done' || run.kind !== 'apply') return [];
   const items = house.memory.items();
@@ -101,7 +98,7 @@ export function forsaken({ house }: Stage, run: Run | undefined): string[] {
         ? (item['entries'] as Entry[]).filter(({ orphan }) => orphan).map(({ key }) => `${String(item['line'])} ${key}`)
         : [],
     );
-  return orphans.filter((one) => named.includes(one)).map((one) => `R1.61: the plan names what became an orphan: ${one}`);
+  return orphans.filter((one) => named.includes(one)).map((one) => `R1.61: a planned resource became an orphan: ${one}`);
 }
 
 /** I10: the last webhook and the last messages, delivered once more, change nothing. */

@@ -1,4 +1,4 @@
-/** Holds what happened against what was expected: every difference, one line each. */
+/** Returns one message for each difference between the expected and actual result. */
 
 import { demo } from '../../infra/simulator/seed.ts';
 import { covers } from '../../infra/simulator/wire/glob.ts';
@@ -28,19 +28,19 @@ export function judge(stage: Stage, expected: Expectation, seen: Observed): stri
   ];
 }
 
-function ofTheBoard(stage: Stage, { rows, board, ticked, ticks, toldOnBoard }: Expectation): string[] {
+function ofTheBoard(stage: Stage, { rows, dashboard, checked, dashboardRequests, dashboardReplies }: Expectation): string[] {
   return [
     ...(rows === undefined ? [] : differences(rows, rowsOf(stage), 'rows')),
-    ...(board === undefined ? [] : partDifferences(board, boardOf(stage).body, 'board')),
-    ...(ticked === undefined ? [] : differences(ticked, tickedOf(stage), 'ticked')),
-    ...(ticks === undefined ? [] : differences(ticks, ticksOf(stage), 'ticks')),
-    ...(toldOnBoard === undefined ? [] : partDifferences(toldOnBoard, toldOn(stage), 'toldOnBoard')),
+    ...(dashboard === undefined ? [] : partDifferences(dashboard, boardOf(stage).body, 'dashboard')),
+    ...(checked === undefined ? [] : differences(checked, tickedOf(stage), 'checked')),
+    ...(dashboardRequests === undefined ? [] : differences(dashboardRequests, ticksOf(stage), 'dashboardRequests')),
+    ...(dashboardReplies === undefined ? [] : partDifferences(dashboardReplies, toldOn(stage), 'dashboardReplies')),
   ];
 }
 
 function codeDifferences(codes: readonly string[], { run, report, runLog, log, outcome }: Observed): string[] {
   const text = `${JSON.stringify([run, report, outcome.answer?.document])}${runLog}${log}`;
-  return codes.filter((code) => !text.includes(`"code":"${code}"`)).map((code) => `codes: ${code} stands nowhere in answer, run, report and logs`);
+  return codes.filter((code) => !text.includes(`"code":"${code}"`)).map((code) => `codes: ${code} is not in the result, run, report or logs`);
 }
 
 function ofTheAnswer({ exit, code, says, http }: Expectation, { outcome }: Observed): string[] {
@@ -93,7 +93,7 @@ function warningDifferences(expected: NonNullable<Expectation['warnings']>, actu
 
 type Drift = NonNullable<Observed['report']>['drift'];
 
-/** Sorted by kind and key, without what the seeded cloud held before anybody did anything. */
+/** Sorts by kind and key, and drops seeded resources. */
 const told = (drift: Drift): Drift =>
   drift.filter(({ resource: { key } }) => !seeded.has(key)).toSorted((a, b) => (`${a.kind} ${a.resource.key}` < `${b.kind} ${b.resource.key}` ? -1 : 1));
 
@@ -115,7 +115,7 @@ function ofTheLines({ lines = {} }: Expectation, { report }: Observed): string[]
   return Object.entries(lines).flatMap(([id, wanted]) => {
     const line = report?.lines.find((one) => one.id === id);
     const at = `lines.${id}`;
-    if (!line) return [`${at}: is in no report; there are ${report?.lines.map((one) => one.id).join(', ') || 'none'}`];
+    if (!line) return [`${at}: not in the report, which has ${report?.lines.map((one) => one.id).join(', ') || 'none'}`];
     if (typeof wanted === 'string') return differences(wanted, line.status, `${at}.status`).map((text) => `${text} ${textOfLine(line)}`);
     const { code, says, changes, report: more, ...plain } = wanted;
     return [
@@ -155,12 +155,12 @@ function orderDifferences(expected: readonly string[], writes: Observed['writes'
   return fits ? [] : [`writes: expected\n    ${expected.join('\n    ')}\n  was\n    ${sent.join('\n    ')}`];
 }
 
-function ofSlack(stage: Stage, { card, cards, below, told }: Expectation): string[] {
+function ofSlack(stage: Stage, { card, cards, replies, told }: Expectation): string[] {
   const shown = inSlack(stage);
   return [
     ...partDifferences(card, shown.card, 'card'),
     ...differences(cards, shown.cards, 'cards'),
-    ...partDifferences(below, shown.below, 'below'),
+    ...partDifferences(replies, shown.replies, 'replies'),
     ...partDifferences(told, shown.told, 'told'),
   ];
 }

@@ -1,4 +1,4 @@
-/** I1: no secret value anywhere, in any spelling. Each sink is read past the code that fills it. */
+/** I1: no secret appears in any sink, in any encoding. Sinks are read directly, bypassing product code. */
 import type { Item } from '../../shared/ports/table.ts';
 import { openSearch, type Tally } from '../support/canaries/search.ts';
 import { canaries } from '../support/canaries/values.ts';
@@ -8,10 +8,7 @@ import type { Stage } from './stage.ts';
 
 const shortest = 5;
 
-/**
- * A scan that goes on where it stopped: what cannot change is read once. Beside what lies in the table afterwards, every write to it is looked
- * through, but for a step that says why not. `tally` counts what was looked through.
- */
+/** Creates an incremental leak search. It includes every table write unless the step opts out. `tally` counts the bytes searched. */
 export function leakScan(stage: Stage, tally?: Tally): (step?: Pick<Step, 'except'>) => string[] {
   const { house } = stage;
   const search = openSearch(tally);
@@ -27,7 +24,7 @@ export function leakScan(stage: Stage, tally?: Tally): (step?: Pick<Step, 'excep
     search.learn(name, value);
   }
 
-  /** Passwords that Neon made, and secrets that were put into the store since. */
+  /** Adds passwords and secrets created since the last search. */
   function learnMore(): void {
     for (const project of house.sim.state().neon.projects)
       for (const branch of project.branches) for (const role of branch.roles) learn(`a password of ${branch.name}`, role.password);
@@ -68,7 +65,7 @@ export function leakScan(stage: Stage, tally?: Tally): (step?: Pick<Step, 'excep
   };
 }
 
-/** Texts of items as they lie in the table, where none is ever changed in place. */
+/** Safe to cache, because the in-memory table never mutates an item. */
 const texts = new WeakMap<Item, string>();
 
 function knownTextOf(item: Item): string {

@@ -1,4 +1,4 @@
-/** Everything a step can do, by name. A new kind of step is a new entry in one of these tables. */
+/** All step kinds by name. */
 import type { Move } from './move.ts';
 import { code } from './moves/code.ts';
 import { command } from './moves/command.ts';

@@ -1,4 +1,4 @@
-/** What one step came to, in the words of expectations. */
+/** Collects a step's results in the shape that expectations use. */
 
 import { demo } from '../../infra/simulator/seed.ts';
 import { textOf } from '../../infra/simulator/slack/block-kit.ts';
@@ -10,7 +10,6 @@ import { readLedger } from '../../shared/store/ledger/ledger-line.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
 import { askedDigests, type Outcome, type Stage } from './stage.ts';
 
-/** Where things stood before a step. */
 export interface Before {
   readonly versions: ReadonlyMap<string, string>;
   /** Number of the last request the cloud had seen. */
@@ -28,7 +27,7 @@ export function before({ house }: Stage): Before {
 
 export interface Observed {
   readonly outcome: Outcome;
-  /** Runs that the step made or moved, oldest first. */
+  /** Runs that the step created or changed, oldest first. */
   readonly runs: readonly Run[];
   readonly run: Run | undefined;
   readonly report: RunReport | undefined;
@@ -36,7 +35,7 @@ export interface Observed {
   readonly requests: readonly LoggedRequest[];
   readonly ledger: Readonly<Record<string, readonly string[]>>;
   readonly log: string;
-  /** How many questions the run has asked, and each `plan.stale` of its log as it is written. */
+  /** The run's number of approval requests, and its `plan.stale` log entries. */
   readonly questions: number;
   readonly stale: readonly string[];
   /** The run's own log and what is recorded of its lines, as JSON. */
@@ -70,7 +69,7 @@ export async function observed(stage: Stage, outcome: Outcome, was: Before): Pro
   };
 }
 
-/** The fields of a `plan.stale` that readers count on, in the order in which they are told. */
+/** The public fields of `plan.stale`, in output order. */
 const staleFields = ['step', 'cause', 'approved', 'replanned', 'differs', 'moved'] as const;
 
 function askedBy(stage: Stage, run: string): Pick<Observed, 'questions' | 'stale'> {
@@ -86,7 +85,7 @@ function askedBy(stage: Stage, run: string): Pick<Observed, 'questions' | 'stale
 
 export const standsAs = (run: Run | undefined): string | undefined => (run?.phase === 'done' || run?.phase === 'waiting' ? run.outcome : run?.phase);
 
-/** What the providers hold beside what the seed brought. */
+/** Excludes seeded resources. */
 export function holdings({ house }: Stage) {
   const { neon, vercel, clerk, rest } = house.sim.state();
   const seeded = new Set(['kQ8sLw2mZx4Tn6Vb']);
@@ -109,15 +108,15 @@ export function holdings({ house }: Stage) {
   };
 }
 
-/** An object by its path, with its name in the place of an id that the fake made up. */
+/** Replaces a generated id in the path with the object's name. */
 function objectOf(path: string, { id, token: _token, ...body }: Record<string, unknown>): [string, unknown] {
   return [typeof id === 'string' ? path.replace(id, String(body['name'] ?? 'unnamed')) : path, body];
 }
 
-/** The comment and the newest check of the pull request at hand, or of the commit of its run; of a pushed one, of the pull request merged last. */
+/** The latest comment and check for the run or current pull request. A pushed commit uses the most recently merged pull request. */
 export function surfaces({ house, pulls, on }: Stage, run: Run | undefined) {
   const [repository] = house.sim.state().github.repositories;
-  // A comment that starts no run is answered all the same, and so is a button.
+  // Comments and button clicks can get a reply without starting a run.
   const atHand = run ? run.pullRequest : pulls.get(on)?.number;
   const pull = atHand || repository?.pulls.findLast(({ merged }) => merged)?.number;
   const sha = run?.commit ?? pulls.get(on)?.sha;
@@ -130,11 +129,11 @@ export function surfaces({ house, pulls, on }: Stage, run: Run | undefined) {
 
 export const textOfLine = ({ problem }: LineReport): string => `${problem?.message ?? ''} ${problem?.hint ?? ''}`;
 
-/** Slack's channel: its newest card, how many there are, what stands below them, and what was last told to one person alone. */
+/** The newest card, the number of cards, thread replies and the last ephemeral message. */
 export function inSlack({ house }: Stage) {
   const { channels, whispers } = house.sim.state().slack;
   const messages = channels.flatMap((channel) => channel.messages);
   const cards = messages.filter(({ thread }) => thread === undefined);
-  const below = messages.filter(({ thread }) => thread !== undefined);
-  return { card: textOf(cards.at(-1)?.blocks), cards: cards.length, below: below.map(({ text }) => text).join('\n'), told: whispers.at(-1)?.text ?? '' };
+  const replies = messages.filter(({ thread }) => thread !== undefined);
+  return { card: textOf(cards.at(-1)?.blocks), cards: cards.length, replies: replies.map(({ text }) => text).join('\n'), told: whispers.at(-1)?.text ?? '' };
 }

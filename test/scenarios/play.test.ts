@@ -1,4 +1,4 @@
-/** The judges of scenarios, judged: each sees what it is there to see. */
+/** Verifies that the runner detects each kind of failure. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,15 +32,15 @@ function scenarioOf(steps: string, more = ''): Scenario {
   }
 }
 
-/** A stage on which a pull request was opened and applied. */
+/** A fixture with one applied pull request. */
 async function applied(): Promise<Stage> {
   const stage = openStage(cloud, scenarioOf('  - open: feat'));
   await moves['open']?.perform(stage, 'feat' as never, {} as Step);
   return stage;
 }
 
-describe('a scenario that does not hold', () => {
-  it('names each difference on a line of its own, with the report', async () => {
+describe('a failing scenario', () => {
+  it('lists each difference and the report', async () => {
     const wrong = scenarioOf('  - open: feat\n    expect: { status: failed, lines: { cb: unchanged }, writes: 7, clerk: [] }');
     const said = await play(cloud, wrong).catch((error: Error) => error.message);
     expect(said).toContain('status: expected "failed", was "complete"');
@@ -50,8 +50,8 @@ describe('a scenario that does not hold', () => {
     expect(said).toContain('The report of its apply: complete');
   });
 
-  it('is one whose fate befalls nobody, and one whose meanwhile never comes', async () => {
-    await expect(play(cloud, scenarioOf('  - open: feat\n    fate: { of: provider.fetch, after: 99, is: after }'))).rejects.toThrow('befell nobody');
+  it('includes one whose fault or concurrent steps never trigger', async () => {
+    await expect(play(cloud, scenarioOf('  - open: feat\n    fault: { of: provider.fetch, after: 99, is: after }'))).rejects.toThrow('never triggered');
     await expect(play(cloud, scenarioOf('  - open: feat\n    meanwhile: { at: DELETE /**, do: [{ minutes: 1 }] }'))).rejects.toThrow(
       'nothing happened meanwhile',
     );
@@ -64,8 +64,8 @@ describe('a scenario that does not hold', () => {
   });
 });
 
-describe('what holds after every step', () => {
-  it('I1: a canary in the log is seen, however it is spelt, and what was scanned before is not forgotten to be wrong', async () => {
+describe('the invariant checks', () => {
+  it('I1: detect an encoded canary in the log', async () => {
     const stage = await applied();
     const scan = leakScan(stage);
     expect(scan()).toEqual([]);
@@ -74,7 +74,7 @@ describe('what holds after every step', () => {
     expect(scan()).toEqual([expect.stringMatching(/^I1: .*STRIPE_KEY is in the log$/)]);
   });
 
-  it('I1: a canary that was written to the table and is gone again is seen, unless the step says why it may', async () => {
+  it('I1: detect a canary in a deleted table item, unless the step opts out', async () => {
     const stage = await applied();
     const scan = leakScan(stage);
     expect(scan()).toEqual([]);
@@ -89,7 +89,7 @@ describe('what holds after every step', () => {
     expect(scan({ except: { writes: 'a reason for it' } })).toEqual([]);
   });
 
-  it('I5: a resource that nobody manages is missed, and so is a change of it', async () => {
+  it('I5: detect a deleted or changed unmanaged resource', async () => {
     const stage = await applied();
     const before = snapshot(stage);
     stage.house.sim.control.edit('clerk.delete', { url: 'https://storefront.acme.example/sso-callback' });
@@ -97,14 +97,14 @@ describe('what holds after every step', () => {
     expect(touched(before, snapshot(stage))).toEqual([expect.stringContaining('was changed'), expect.stringContaining('is gone')]);
   });
 
-  it('I6: a link of the chain that does not follow is seen', async () => {
+  it('I6: detect a broken receipt chain', async () => {
     const stage = await applied();
     expect(await brokenChains(stage, false)).toEqual([]);
     await moves['tamper']?.perform(stage, { previous: 'a digest of something else' } as never, {} as Step);
     expect(await brokenChains(stage, false)).toEqual([expect.stringContaining('I6')]);
   });
 
-  it('I10: a message that does something when it comes again is seen', async () => {
+  it('I10: detect a redelivery that has an effect', async () => {
     const stage = await applied();
     await moves['push']?.perform(stage, true as never, { unheard: true } as Step);
     const sent = stage.house.queues.sent.length;
@@ -113,7 +113,7 @@ describe('what holds after every step', () => {
     expect(await changedByReplay(stage, sent)).toEqual([expect.stringContaining('changed a run')]);
   });
 
-  it('P4: a claim without its entry, and a lease that was not given back, are seen', async () => {
+  it('P4: detect a claim without an entry and an unreleased lease', async () => {
     const stage = await applied();
     expect(untidy(stage)).toEqual([]);
     const entry = stage.house.memory.items().find((item) => item.sk === 'LEDGER#cb');
@@ -121,6 +121,6 @@ describe('what holds after every step', () => {
     if (!entry || !lease) throw new Error('an applied stage has both');
     await stage.house.memory.table.write(entry, { set: { entries: [] } }, { is: 'always' });
     await stage.house.memory.table.write(lease, { remove: ['released'] }, { is: 'always' });
-    expect(untidy(stage)).toEqual([expect.stringContaining('not given back'), expect.stringContaining('a claim without an entry')]);
+    expect(untidy(stage)).toEqual([expect.stringContaining('not released'), expect.stringContaining('a claim without an entry')]);
   });
 });

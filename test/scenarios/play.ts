@@ -1,4 +1,4 @@
-/** Plays one scenario: each step, what was expected of it, and what holds after every step. */
+/** Runs a scenario, checking expectations and invariants after each step. */
 
 import { covers } from '../../infra/simulator/wire/glob.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
@@ -14,7 +14,7 @@ import { before, type Observed, observed } from './observed.ts';
 import { type Meanwhile, moveOf, type Scenario, type Step } from './scenario.ts';
 import { type Outcome, openStage, type Stage } from './stage.ts';
 
-/** @throws Error with every difference of the first step that has one, and how its run ended. */
+/** @throws Error with the first failing step's differences and run report. */
 export async function play(cloud: ClockedCloud, scenario: Scenario): Promise<void> {
   const stage = openStage(cloud, scenario);
   const leaks = leakScan(stage);
@@ -28,14 +28,10 @@ export async function play(cloud: ClockedCloud, scenario: Scenario): Promise<voi
   }
   if (scenario.steps.some((step) => step.except?.again)) return;
   const problems = await wroteAgain(stage, last);
-  if (problems.length > 0) throw new Error(`A second apply in the unchanged world:\n  ${problems.join('\n  ')}\n${storyOf(stage)}`);
+  if (problems.length > 0) throw new Error(`A second apply was not a no-op:\n  ${problems.join('\n  ')}\n${storyOf(stage)}`);
 }
 
-/**
- * Plays a scenario only to see what gets out: its expectations are another test's, and a step that cannot be made ends it.
- *
- * @returns every leak, with the step after which it was seen; and the house as it stands in the end.
- */
+/** Runs a scenario only to search for leaks. Ignores expectations and stops at the first step that throws. */
 export async function playForLeaks(cloud: ClockedCloud, scenario: Scenario, tally: Tally): Promise<{ leaks: string[]; stage: Stage }> {
   const stage = openStage(cloud, scenario);
   const scan = leakScan(stage, tally);
@@ -52,7 +48,7 @@ async function playStep(stage: Stage, step: Step): Promise<{ seen: Observed; wro
   const { house } = stage;
   if (step.on !== undefined) stage.on = step.on;
   const rules = (step.chaos ?? []).map((rule) => house.sim.control.rule(rule));
-  if (step.fate) planFate(stage, step.fate);
+  if (step.fault) planFate(stage, step.fault);
   if (step.down) failStore(stage, step.down);
   const was = before(stage);
   const stood = snapshot(stage);
@@ -60,10 +56,10 @@ async function playStep(stage: Stage, step: Step): Promise<{ seen: Observed; wro
   const restore = step.meanwhile ? intercept(stage, step.meanwhile, nested) : undefined;
   const outcome = await perform(stage, step);
   restore?.();
-  const idle = house.sim.control.clear(rules).map((rule) => `the chaos that was planned met no request: ${JSON.stringify(rule)}`);
+  const idle = house.sim.control.clear(rules).map((rule) => `the chaos rule matched no request: ${JSON.stringify(rule)}`);
   if (step.down) for (const { faults } of [house.memory, house.bucket, house.queues]) faults.clear();
   const seen = await observed(stage, outcome, was);
-  const unmet = step.fate && !step.unheard && house.fates.met() === undefined ? ['the fate that was planned befell nobody'] : [];
+  const unmet = step.fault && !step.unheard && house.fates.met() === undefined ? ['the injected fault was never triggered'] : [];
   const unheld = moveOf(step).name === 'edit' || step.except?.untouched || step.meanwhile ? [] : touched(stood, snapshot(stage));
   const planned =
     seen.runs.length > 0 && seen.runs.every(({ kind }) => kind === 'plan' || kind === 'drift') && !step.meanwhile
@@ -86,12 +82,12 @@ function perform(stage: Stage, step: Step): Promise<Outcome> {
   return move.perform(stage, input as never, step);
 }
 
-function planFate({ house }: Stage, { of, after, line, is }: NonNullable<Step['fate']>): void {
+function planFate({ house }: Stage, { of, after, line, is }: NonNullable<Step['fault']>): void {
   house.fates.plan(after, is, (name) => (of === undefined || name === of) && (line === undefined || house.lineAtWork() === line));
 }
 
 function failStore({ house }: Stage, { store, key, times }: NonNullable<Step['down']>): void {
-  const error = new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `the ${store} is away` });
+  const error = new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `${store} unavailable` });
   if (store === 'queues') house.queues.faults.fail(({ queue }) => queue.includes(key), error, times);
   else if (store === 'objects') house.bucket.faults.fail((call) => call.key.includes(key), error, times);
   else house.memory.faults.fail((call) => placeOf(call).includes(key), error, times);
@@ -102,7 +98,7 @@ function placeOf(call: TableCall): string {
   return 'pk' in call ? `${call.pk} ${call.prefix}` : 'list';
 }
 
-/** Lets steps happen right before a provider's request leaves. Returns what takes this back. */
+/** Runs steps just before a matching provider request. Returns a function that removes the hook. */
 function intercept(stage: Stage, { at, after, do: steps }: Meanwhile, wrong: string[]): () => void {
   let passed = 0;
   const { house } = stage;
@@ -112,7 +108,7 @@ function intercept(stage: Stage, { at, after, do: steps }: Meanwhile, wrong: str
   };
   return () => {
     house.beforeRequest = undefined;
-    if (passed <= after) wrong.push(`no request ${at} came by, so nothing happened meanwhile`);
+    if (passed <= after) wrong.push(`no request matched ${at}, so nothing happened meanwhile`);
   };
 }
 
@@ -120,14 +116,14 @@ async function invariants(stage: Stage, step: Step, sent: number): Promise<strin
   const { except = {} } = step;
   const tampered = stage.scenario.steps.some((one) => moveOf(one).name === 'tamper');
   if (step.unheard || step.undelivered) return [];
-  return [...(await brokenChains(stage, tampered)), ...(except.books ? [] : untidy(stage)), ...(except.replay ? [] : await changedByReplay(stage, sent))];
+  return [...(await brokenChains(stage, tampered)), ...(except.leftovers ? [] : untidy(stage)), ...(except.replay ? [] : await changedByReplay(stage, sent))];
 }
 
-/** I3: where the newest run is an apply that ended complete, the same again writes nothing. */
+/** I3: repeating a completed apply writes nothing. */
 async function wroteAgain(stage: Stage, last: Observed | undefined): Promise<string[]> {
   const run = last?.run;
   if (run?.kind !== 'apply' || run.outcome !== 'complete' || stage.scenario.host === 'machine') return [];
-  // What was ticked is a part of a plan, and ticked once.
+  // A dashboard request applies part of a plan and cannot be retried.
   if (stage.house.runs().at(-1)?.id !== run.id || run.options.ticked) return [];
   const was = before(stage);
   await retryRun(stage.house.world(), run);
@@ -155,5 +151,4 @@ function reportText({ kind, status, problem, lines, drift, warnings }: NonNullab
   return `The report of its ${kind}: ${status}${why(problem)}\n${shown.join('\n')}`;
 }
 
-/** The last lines of the log, for whoever looks for the reason. */
-const storyOf = ({ house }: Stage): string => `The log's end:\n${house.log.slice(-12).join('\n')}`;
+const storyOf = ({ house }: Stage): string => `Last log lines:\n${house.log.slice(-12).join('\n')}`;

@@ -12,8 +12,8 @@ it.each(['provider.fetch', 'table.write'] as const)('a Vercel promotion survives
   let after = 0;
   const sweep = async (): Promise<never> => {
     for (; ; after += 1)
-      await play(cloud, { ...scenario, steps: scenario.steps.map((step) => (step.fate ? { ...step, fate: { ...step.fate, of, after } } : step)) });
+      await play(cloud, { ...scenario, steps: scenario.steps.map((step) => (step.fault ? { ...step, fault: { ...step.fault, of, after } } : step)) });
   };
-  await expect(sweep()).rejects.toThrow('befell nobody');
+  await expect(sweep()).rejects.toThrow('never triggered');
   expect(after).toBeGreaterThan(5);
 });

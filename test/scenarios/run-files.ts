@@ -5,10 +5,10 @@ import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
 import { play } from './play.ts';
 import { readScenario } from './scenario.ts';
 
-/** Every scenario's file, sorted, from this folder. */
-export const scenarioFiles = (): string[] => globSync('**/*.yaml', { cwd: import.meta.dirname }).sort();
+/** Sorted paths, relative to the scenarios folder. */
+export const scenarioFiles = (): string[] => globSync('**/*.yaml', { cwd: import.meta.dirname, exclude: ['decisions/table.yaml'] }).sort();
 
-/** Plays every second scenario, from the first or the second on: two files share the work. */
+/** Registers the even or odd scenarios, so that two workers can share them. */
 export function playHalf(half: 0 | 1): void {
   let cloud: ClockedCloud;
   beforeAll(async () => {

@@ -1,4 +1,4 @@
-/** What scans have found and kept, in the words of expectations. */
+/** Scan results in the shape that expectations use. */
 
 import type { DriftState } from '../../shared/store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../shared/store/scans/findings.ts';
@@ -12,7 +12,6 @@ const byKey = <T>(one: LineFinding, of: (resource: LineFinding['resources'][numb
     }),
   );
 
-/** A scan's findings: of each line only what there is to say. */
 export function findingsOf({ house }: Stage, run: string | undefined): Record<string, unknown> | null {
   const body = house.bucket.bodies(`runs/${run}/findings.json`).at(-1);
   if (body === undefined) return null;
@@ -55,7 +54,7 @@ export function foundOf({ house }: Stage): Record<string, unknown> {
   );
 }
 
-/** Labels of each notice on the bus, as the log of a step has them. */
+/** The resource keys of each `drift.found` event in a step's log. */
 export const noticesIn = (log: string): string[][] =>
   log
     .split('\n')

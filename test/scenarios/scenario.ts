@@ -1,4 +1,4 @@
-/** The shape of a scenario file, and how one is read: strictly, so that a misspelt expectation is no expectation that holds. */
+/** Schema of a scenario file. It is strict, so that a misspelled expectation cannot pass silently. */
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -8,47 +8,45 @@ import { editNames } from './edit-names.ts';
 import { expectation } from './expectation.ts';
 import { moves } from './moves.ts';
 
-/** Lines alone (providers and version are the demo's), a whole file as a map, or the text of one. `none`: there is no such file. */
+/** A list of lines (using the demo's providers), a whole file as a map, raw text, or `none` for no file. */
 export const fileSchema = z.union([z.array(z.record(z.string(), z.unknown())), z.record(z.string(), z.unknown()), z.string()]);
 
-const fate = z.strictObject({
-  /** A call of a port, such as `table.write` or `provider.fetch`; any call where absent. */
+const fault = z.strictObject({
+  /** The port call, such as `table.write` or `provider.fetch`. Defaults to any call. */
   of: z.string().optional(),
-  /** Calls of that kind that pass before. */
+  /** Number of matching calls to let through first. */
   after: z.int().min(0).default(0),
-  /** Only what is done for this line. */
+  /** Matches only calls made for this line. */
   line: z.string().optional(),
-  /** The function dies right before or after the call's effect, its answer is lost, or it is not sent and not answered. */
+  /** A crash `before` or `after` the call takes effect, a `lost` response, or an `unsent` request. */
   is: z.enum(['before', 'after', 'lost', 'unsent']),
 });
-export type PlannedFate = z.output<typeof fate>;
 
 export const editList = z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown())));
 
-/** What may stand beside any move. */
 const beside = {
-  /** The pull request it is about, by its branch; the one of the step before where absent. `main`: the default branch. */
+  /** The pull request's branch, or `main`. Defaults to that of the previous step. */
   on: z.string().optional(),
-  /** Whose doing it is. */
+  /** The acting user. */
   as: z.string().optional(),
   plan: fileSchema.optional(),
-  /** Further files of the commit: path → text, null takes a file away. */
+  /** Additional files in the commit, by path. Null deletes a file. */
   files: z.record(z.string(), z.string().nullable()).optional(),
-  /** What the fake cloud does to requests while this step runs. */
+  /** Provider faults during this step. */
   chaos: z.array(ruleSchema).optional(),
-  fate: fate.optional(),
-  /** The next calls of a store fail; `key` is a part of the key, object or queue it is about. */
+  fault: fault.optional(),
+  /** Fails the next store calls whose key or queue name contains `key`. */
   down: z.strictObject({ store: z.enum(['table', 'objects', 'queues']), key: z.string().default(''), times: z.int().min(1).default(1) }).optional(),
   /** Every message is delivered twice. */
   twice: z.literal(true).optional(),
   /** The newest message is delivered first. */
   backwards: z.literal(true).optional(),
-  /** Nobody hears of it: no webhook is sent, or no message is delivered. */
+  /** Sends no webhook and delivers no messages. */
   unheard: z.literal(true).optional(),
-  /** It is told, and its messages lie in the queues until a later step. */
+  /** Sends the webhook but leaves its messages queued. */
   undelivered: z.literal(true).optional(),
-  /** Checks that do not hold for this step, each with why. */
-  except: z.partialRecord(z.enum(['replay', 'books', 'untouched', 'again', 'writes']), z.string().min(10)).optional(),
+  /** Invariant checks to skip, each with a reason. */
+  except: z.partialRecord(z.enum(['replay', 'leftovers', 'untouched', 'again', 'writes']), z.string().min(10)).optional(),
   expect: expectation.optional(),
 };
 
@@ -56,9 +54,9 @@ const moveShape = Object.fromEntries(Object.entries(moves).map(([name, { input }
 
 const soloStep = z.strictObject({ ...moveShape, ...beside });
 const meanwhile = z.strictObject({
-  /** `METHOD /glob` of a provider's request, before which the steps happen. */
+  /** The steps run just before the provider request that matches this `METHOD /glob`. */
   at: z.string(),
-  /** Such requests that pass before. */
+  /** Number of matching requests to let through first. */
   after: z.int().min(0).default(0),
   do: z.array(soloStep).min(1),
 });
@@ -69,12 +67,11 @@ const stepSchema = z.strictObject({ ...moveShape, ...beside, meanwhile: meanwhil
   context.addIssue({ code: 'custom', message });
 });
 export type Meanwhile = z.output<typeof meanwhile>;
-/** What may stand beside a move. The move itself stands under its name: {@link moveOf}. */
+/** A step's options. Use {@link moveOf} to read its move. */
 export type Step = z.output<typeof soloStep> & { readonly meanwhile?: Meanwhile | undefined };
 
 const movesIn = (step: object): string[] => Object.keys(moves).filter((name) => (step as Record<string, unknown>)[name] !== undefined);
 
-/** The move a step makes, and what it is told. */
 export function moveOf(step: Step): { readonly name: string; readonly input: unknown } {
   const [name = ''] = movesIn(step);
   return { name, input: (step as Record<string, unknown>)[name] };
@@ -85,21 +82,21 @@ export const scenarioSchema = z.strictObject({
   name: z.string().min(10),
   /** The rules it shows, such as `R1.59`, and invariants or protocol rules, such as `I2` or `P4`. */
   rules: z.array(z.string().regex(/^(R\d+\.\d+|I\d+|P\d)$/)).min(1),
-  /** Where Lockkeeper runs: in a deployed stack, or on a person's machine, where nobody hears webhooks and the plan file is a working tree's. */
+  /** `stack` is an installation. `machine` is a local run, with no webhooks and a plan file from the working tree. */
   host: z.enum(['stack', 'machine']).default('stack'),
   plan: fileSchema.default([]),
-  /** `lockkeeper.yaml` on the default branch. Absent: one that knows kim, robin and alex. `none`: there is none. */
+  /** `lockkeeper.yaml` on the default branch, or `none`. By default kim, robin and alex approve production. */
   policy: fileSchema.optional(),
   settings: settingsSchema.optional(),
-  /** What people did at the providers before. */
+  /** Provider edits made before the first step. */
   world: editList.optional(),
-  /** Values by name, for every environment, or by `<environment>/<name>`; null: there is none. */
+  /** Keyed by `<name>` for all environments, or `<environment>/<name>`. Null deletes a secret. */
   secrets: z.record(z.string(), z.string().nullable()).optional(),
   steps: z.array(stepSchema).min(1),
 });
 export type Scenario = z.output<typeof scenarioSchema>;
 
-/** @throws Error that names the file, and everything that is wrong with it. */
+/** @throws Error with the file name and all validation errors. */
 export function readScenario(file: string): Scenario {
   const judged = scenarioSchema.safeParse(parse(readFileSync(file, 'utf8'), { merge: true }));
   if (judged.success) return judged.data;

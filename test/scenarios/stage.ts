@@ -1,4 +1,4 @@
-/** What the moves of one scenario work on: a house, the pull requests by their branch, and what the last move came to. */
+/** State shared by the steps of one scenario. */
 import { stringify } from 'yaml';
 import type { Answer } from '../../functions/cli/model/result.ts';
 import type { EditName } from '../../infra/simulator/control/edits.ts';
@@ -21,7 +21,7 @@ export interface Pull {
   readonly sha: string;
 }
 
-/** What a move came to, beside what it left in the house. */
+/** The direct result of a move. */
 export interface Outcome {
   readonly answer?: Answer;
   /** Why a command stopped before there was a run. */
@@ -34,7 +34,7 @@ export interface Stage {
   readonly scenario: Scenario;
   readonly house: MemoryHouse;
   readonly pulls: Map<string, Pull>;
-  /** Branch of the pull request that steps are about. */
+  /** Branch of the current pull request. */
   on: string;
   /** Text of the plan file as it is now. */
   plan: string;
@@ -56,13 +56,12 @@ const providers = {
   vercel: { project: demo.vercelProject, team: demo.vercelTeam },
 };
 
-/** The IAM user of somebody. */
 export const principalOf = (login: string): string => `arn:aws:iam::111122223333:user/${login}`;
 
 const people = ['kim', 'robin', 'alex'].map((github) => ({ github, aws: principalOf(github) }));
 const usualPolicy = { version: 1, environments: { production: { approvers: people } } };
 
-/** A file as scenarios write it: lines of a plan, a map (with `rollback`, the demo's providers by default), or the text itself. `$large` in it is a text of 60 KB. */
+/** Renders a list of lines, a map or raw text as a file. A map with `rollback` gets the demo's providers by default. `$large` expands to 60 KB of text. */
 export function fileText(content: Scenario['plan']): string {
   return textOf(content).replaceAll('$large', 'x'.repeat(60_000));
 }
@@ -99,7 +98,7 @@ export function openStage(cloud: ClockedCloud, scenario: Scenario): Stage {
   return stage;
 }
 
-/** The digest of each question that was asked, run by run, oldest first. */
+/** The digests of all approval requests, oldest first. */
 export function askedDigests({ house }: Stage): string[] {
   const order = new Map(house.runs().map(({ id }, at) => [id, at]));
   const asked = house.memory.items().filter(({ sk }) => sk.startsWith('QUESTION#'));
@@ -112,7 +111,7 @@ const shapes = canaries.map(({ name, value }) => [name, value] as const);
 
 const everywhere = ['preview', 'staging', 'production'];
 
-/** Puts a secret into every environment, or into the one its name begins with; null takes it away. */
+/** Sets a secret in all environments, or in the one that prefixes its name. Null deletes it. */
 export function setSecret({ house }: Stage, name: string, value: string | null): void {
   for (const key of name.includes('/') ? [name] : everywhere.map((environment) => `${environment}/${name}`)) {
     if (value === null) house.secrets.delete(key);
@@ -120,7 +119,7 @@ export function setSecret({ house }: Stage, name: string, value: string | null):
   }
 }
 
-/** What somebody does at a provider or on GitHub, in order. `$sha` stands for the head of the pull request at hand. */
+/** Applies simulator edits in order. `$sha` is the current pull request's head. */
 export function makeEdits(stage: Stage, wanted: NonNullable<Scenario['world']>): void {
   for (const one of wanted) {
     for (const [name, input] of Object.entries(one)) {
@@ -130,20 +129,20 @@ export function makeEdits(stage: Stage, wanted: NonNullable<Scenario['world']>):
   }
 }
 
-/** The pull request a step is about. */
+/** The current pull request. */
 export function pullOf(stage: Stage): Pull {
   const pull = stage.pulls.get(stage.on);
   if (!pull) throw new Error(`there is no pull request of branch ${stage.on}`);
   return pull;
 }
 
-/** The files of a step's commit: its plan, and whatever else it names. `none` takes the plan file away. */
+/** The plan and other files of a step's commit. `none` deletes the plan file. */
 export function filesOf(stage: Stage, step: Step): Record<string, string | null> {
   if (step.plan !== undefined) stage.plan = fileText(step.plan);
   return { [planPath]: stage.plan === 'none' ? null : stage.plan, ...step.files };
 }
 
-/** GitHub tells of it, unless the step says that nobody hears it; then everything comes to rest. */
+/** Sends the webhook and drains the queues, unless the step opts out. */
 export async function tell(stage: Stage, step: Step, hook: Webhook, delivery?: string): Promise<Outcome> {
   if (step.unheard) return {};
   const answer = await stage.house.webhook(hook, delivery);
@@ -155,14 +154,14 @@ export async function tell(stage: Stage, step: Step, hook: Webhook, delivery?: s
   return { http: answer.status };
 }
 
-/** What buttons each check showed first: somebody may have left that page open. */
+/** Saves each check's first buttons, to simulate clicks on a stale page. */
 function noteButtons({ house, buttons }: Stage): void {
   for (const { id, actions = [] } of house.sim.state().github.repositories.flatMap(({ checks }) => checks)) {
     if (actions.length > 0 && !buttons.has(id)) buttons.set(id, actions);
   }
 }
 
-/** Delivers what there is, in the order the step asks for. */
+/** Delivers queued messages in the order that the step specifies. */
 export async function settle({ house }: Stage, step: Pick<Step, 'twice' | 'backwards' | 'unheard' | 'undelivered'>): Promise<void> {
   if (step.unheard || step.undelivered) return;
   if (!step.twice) return house.quiet(step.backwards ? (ready) => ready - 1 : undefined);

@@ -7,7 +7,7 @@ import type { Expectation } from './expectation.ts';
 import { scenarioFiles } from './run-files.ts';
 import { readScenario } from './scenario.ts';
 
-/** A scenario that ends with each. The compiler sees to it that none is missing; how each is told is in `functions/cli/output/run-statuses.test.ts`. */
+/** One scenario per run status. The type makes the list exhaustive. */
 const ofRuns: Readonly<Record<RunStatus, string>> = {
   complete: 'gate/asks-and-applies.yaml',
   partial: 'values/text.yaml',
@@ -26,15 +26,15 @@ const expectationsOf = (file: string): Expectation[] =>
     .steps.flatMap((step) => [step, ...(step.meanwhile?.do ?? [])])
     .flatMap(({ expect: expected }) => expected ?? []);
 
-/** Every expectation of every scenario, those of what happens meanwhile included. */
+/** Includes the expectations of `meanwhile` steps. */
 const expectations: readonly Expectation[] = scenarioFiles().flatMap(expectationsOf);
 
-it.each(Object.entries(ofRuns))('a run that ends %s is played by %s (R1.62)', (status, file) => {
+it.each(Object.entries(ofRuns))('run status %s is covered by %s (R1.62)', (status, file) => {
   const ended = expectationsOf(file).flatMap((expected) => [...(expected.runs ?? []), expected.status]);
   expect(ended).toContain(status);
 });
 
-/** `run` is said of one-off actions alone: it can be expected once some op is one. */
+/** Only one-time actions have the line status `run`. */
 const hasActions = registry.adapters().some((adapter) => registry.ops(adapter).some((op) => registry.find(adapter, op)?.action !== undefined));
 
 it('expects every status that a line can have', () => {

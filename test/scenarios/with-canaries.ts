@@ -8,10 +8,9 @@ type Line = Record<string, unknown>;
 const values = Object.fromEntries(canaries.map(({ name }) => [name, { secret: `env://${name}` }]));
 
 /**
- * A scenario in which every line of `vercel.env` writes each canary as well, and Vercel's refusals quote some of them, each time others
- * in other spellings; and after all that a commit at which Vercel refuses every look, quoting more. Undefined where no plan has such a line.
- *
- * @param number of the scenario among all: what is quoted first follows from it.
+ * Makes every `vercel.env` line write all canaries, and makes Vercel's errors quote some of them in varying encodings. Appends a push where
+ * every Vercel read fails. Returns undefined if there is no such line.
+ * @param number the scenario's index, which selects the first quoted canaries.
  */
 export function withCanaries(scenario: Scenario, number: number): Scenario | undefined {
   const plan = planned(scenario.plan) ?? scenario.steps.map((step) => step.plan && planned(step.plan)).find(Boolean);
@@ -27,15 +26,12 @@ export function withCanaries(scenario: Scenario, number: number): Scenario | und
   });
   const steps = scenario.steps.map(step);
   const last: Step = { push: true, chaos: [quoted({ provider: 'vercel', on: 'GET /**', times: 30, fail: { status: 400 } })] } as Step;
-  // A run of another plan file has no part in these secrets: what Vercel quotes to it, it cannot know.
+  // A run of another plan file does not know these secrets, so it cannot mask them.
   const isAlone = scenario.steps.every(({ files }) => files === undefined);
   return { ...scenario, plan: planned(scenario.plan) ?? scenario.plan, steps: (isAlone ? [...steps, last] : steps) as Scenario['steps'] };
 }
 
-/**
- * A scenario in which the tool of every stack is given each canary as well, and quotes all of them in what it says, each in several spellings.
- * Undefined where no plan has a stack.
- */
+/** Passes all canaries to every stack and makes the tool print them in several encodings. Returns undefined if there is no stack. */
 export function withCanariesInStacks(scenario: Scenario): Scenario | undefined {
   const given = (file: File): File | undefined => {
     const lines = Array.isArray(file) ? file : undefined;
@@ -55,7 +51,7 @@ export function withCanariesInStacks(scenario: Scenario): Scenario | undefined {
 
 const isStack = (line: Line): boolean => line['adapter'] === 'terraform';
 
-/** The plan with canaries in it; undefined where it has no line that takes them, or is text. */
+/** Returns undefined for a raw-text plan or one without a `vercel.env` line. */
 function planned(file: File): File | undefined {
   if (typeof file === 'string') return undefined;
   if (Array.isArray(file)) return file.some(takes) ? file.map(given) : undefined;
@@ -68,7 +64,7 @@ const takes = (line: Line): boolean => line['adapter'] === 'vercel' && line['op'
 
 const given = (line: Line): Line => (takes(line) ? { ...line, values: { ...(line['values'] as Line), ...values } } : line);
 
-/** Two canaries next to each other, in spellings that change from one refusal to the next. */
+/** Two canaries, in encodings that vary with `count`. */
 function quote(count: number): string {
   const looked = canaries.filter(({ isWord, value }) => !isWord && value.length < 200);
   return [count, count * 5 + 3]

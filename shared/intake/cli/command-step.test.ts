@@ -116,7 +116,7 @@ describe('a command sent to an installation', () => {
 
 describe('a refused command stores the reason and changes nothing', () => {
   it.each<[string, string, Partial<CommandRecord>]>([
-    ['APPROVER_NOT_A_PERSON', 'the principal is mapped to nobody', { person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' } }],
+    ['APPROVER_NOT_A_PERSON', 'the principal is unmapped', { person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' } }],
     ['APPROVER_NOT_A_PERSON', 'the principal is somebody else', { person: { principal: ada, name: 'grace' } }],
     ['PLAN_MISSING', 'policy names no such plan', { path: 'other.plan.yaml' }],
     ['POLICY_DENIED', 'the stack serves others', { repository: { id: 'other/thing', owner: 'other', name: 'thing' } }],

@@ -40,7 +40,7 @@ describe('deliveries that failed', () => {
       },
     ],
     [
-      'were refused for what they are: told again, they are refused again',
+      'were rejected permanently',
       (bench: Workbench) => {
         for (const status of [400, 403, 413]) tried(bench, `no-${status}`, status, 20);
       },

@@ -1,4 +1,4 @@
-name: A death between the request and its record sends it once more, under the same key, and it is done once
+name: After a crash before recording, the request is resent with the same idempotency key and takes effect once
 rules: [R1.56, P1]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
@@ -19,7 +19,7 @@ plan:
 settings: { rest: { unique: [name] } } # a second one of that name is refused, unless its key was seen before
 steps:
   - open: feat
-    fate: { of: provider.fetch, line: purge, is: after }
+    fault: { of: provider.fetch, line: purge, is: after }
     expect:
       status: complete
       lines: { purge: applied }

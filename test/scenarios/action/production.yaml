@@ -11,7 +11,7 @@ plan:
     - { id: purge, adapter: http, op: action, api: cdn, path: /purges, body: { prefix: /one } }
 steps:
   - main: true
-    expect: { status: awaiting, lines: { purge: run }, writes: 0, check: { title: run 1 } }
+    expect: { status: awaiting, lines: { purge: run }, writes: 0, check: { title: 1 to run } }
   - command: approve $digest
     as: robin
     expect: { status: complete, lines: { purge: applied }, writes: [POST /api.cdn.example/v1/purges] }

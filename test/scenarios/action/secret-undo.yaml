@@ -1,4 +1,4 @@
-name: What takes an action back is stored, so nothing of it may be secret
+name: An undo request is stored, so it may not contain secrets
 rules: [R1.56, I1]
 policy: { version: 1, environments: { preview: { http_hosts: [api.cdn.example] } } }
 secrets: { CDN_TOKEN: cdn-token-of-the-house }

@@ -1,4 +1,4 @@
-name: What another scope owns is not changed, before anything is sent, and even where a person lifted the refusal
+name: A resource owned by another scope is never changed, even with an adoption override
 rules: [R0.10, R1.86]
 plan: [{ id: env, adapter: vercel, op: env, branch: "*", values: { MODE: owners } }]
 steps:

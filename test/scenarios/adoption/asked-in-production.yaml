@@ -1,4 +1,4 @@
-name: Where people are asked, a plan says adopt; approved, it writes over what was there, and a value made meanwhile is asked about anew
+name: An approval covers adopting a resource, but a value created meanwhile needs a new approval
 rules: [R1.36, R1.77, I7]
 plan: [{ id: env, adapter: vercel, op: env, values: { MODE: ours } }]
 steps:

@@ -1,4 +1,4 @@
-name: What was taken over and then deleted outside is made anew as ours, and says that its first value is given up
+name: An adopted resource that was deleted is recreated as owned, and its original value is discarded
 rules: [R0.5, R1.69]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
@@ -8,8 +8,8 @@ steps:
     expect: { exit: 0 }
   - edit: [{ vercel.delete: { key: MODE, branch: feat } }]
   - command: plan
-    expect: { exit: 0, drift: [{ kind: missing, says: [given up] }] }
+    expect: { exit: 0, drift: [{ kind: missing, says: [is discarded] }] }
   - push: true
-    expect: { status: complete, drift: [{ kind: missing, says: [given up] }], comment: [given up], ledger: { env: ["lockkeeper env:preview:feat:MODE"] } }
+    expect: { status: complete, drift: [{ kind: missing, says: [is discarded] }], comment: [is discarded], ledger: { env: ["lockkeeper env:preview:feat:MODE"] } }
   - close: true
     expect: { status: complete, managed: 0, vercel: { MODE@preview/feat: null } }

@@ -1,4 +1,4 @@
-name: An adopted resource that somebody edited since is left as it is by a destroy, and named
+name: A destroy keeps and reports an adopted resource that has drifted
 rules: [R1.69, I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
@@ -8,4 +8,4 @@ steps:
     expect: { exit: 0 }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: edited } }]
   - close: true
-    expect: { status: complete, managed: 0, kept: ["~edited outside, left as it is"], vercel: { MODE@preview/feat: edited }, comment: [edited outside] }
+    expect: { status: complete, managed: 0, kept: ["~changed outside Lockkeeper, left unchanged"], vercel: { MODE@preview/feat: edited }, comment: [changed outside] }

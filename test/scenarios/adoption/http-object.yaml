@@ -1,4 +1,4 @@
-name: An object of any API is taken over when a person says so, and gets back the fields it had, those it did not have as well
+name: An adopted HTTP object is restored to its original fields, including absent ones
 rules: [R1.69, R1.77]
 policy:
   version: 1
@@ -36,5 +36,5 @@ steps:
     expect:
       status: complete
       managed: 0
-      kept: ["~its first value is back"]
+      kept: ["~original value restored"]
       rest: { /api.hooks.example/v1/projects/shop/webhooks/pr-1: { url: https://canary-found-8e1c4b7a60 } }

@@ -1,4 +1,4 @@
-name: What init finds is kept by lines of its own, recorded as adopted, and left by a destroy
+name: Resources found by init get keep lines, are recorded as adopted and survive a destroy
 rules: [R0.2, R0.3, R0.24]
 world:
   - vercel.add: { key: THEIRS, branch: feat, value: theirs }

@@ -1,4 +1,4 @@
-name: A value that was only ever kept is not written over without a word; where people are asked, it is adopted
+name: Overwriting a kept value requires an adoption override or an approval
 rules: [R1.98, R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: { keep: true } } }]
 steps:
@@ -9,7 +9,7 @@ steps:
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
     expect:
-      { status: failed, lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [kept as it is] } }, vercel: { MODE@preview/feat: theirs }, writes: 0 }
+      { status: failed, lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [has never been written by Lockkeeper] } }, vercel: { MODE@preview/feat: theirs }, writes: 0 }
   - command: apply --reconcile
     expect: { exit: 1, lines: { env: { code: ADOPT_REQUIRED } }, writes: 0 }
   - main: true

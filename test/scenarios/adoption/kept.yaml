@@ -1,4 +1,4 @@
-name: A kept value is adopted as it is, whatever somebody makes of it, and left by a destroy
+name: A kept value is adopted unchanged, may drift and survives a destroy
 rules: [R1.69, R1.98]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: { keep: true } } }]
 steps:
@@ -14,4 +14,4 @@ steps:
   - command: adopt env
     expect: { exit: 0, status: complete, lines: { env: applied }, vercel: { MODE@preview/feat: ours } }
   - close: true
-    expect: { status: complete, vercel: { MODE@preview/feat: edited }, kept: ["~its first value is back"] }
+    expect: { status: complete, vercel: { MODE@preview/feat: edited }, kept: ["~original value restored"] }

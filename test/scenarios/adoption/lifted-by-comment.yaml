@@ -1,4 +1,4 @@
-name: A comment lifts the refusal for a line; one about no line is answered
+name: An adopt comment overrides the refusal, and an unknown line gets a reply
 rules: [R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
@@ -6,6 +6,6 @@ steps:
   - open: feat
     expect: { status: failed }
   - comment: /lockkeeper adopt evn
-    expect: { writes: 0, comment: ["there are", env, USAGE] }
+    expect: { writes: 0, comment: ["Available lines", env, USAGE] }
   - comment: /lockkeeper adopt env
     expect: { status: complete, vercel: { MODE@preview/feat: ours } }

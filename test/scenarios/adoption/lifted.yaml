@@ -1,4 +1,4 @@
-name: Lifted for a line, it takes over what it finds, once, and gives it back when the pull request closes
+name: An override adopts a resource once, and closing the pull request restores it
 rules: [R1.69, R1.77, I1]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
@@ -22,6 +22,6 @@ steps:
         status: complete,
         vercel: { MODE@preview/feat: canary-found-8e1c4b7a60 },
         managed: 0,
-        kept: ["~its first value is back"],
-        comment: [its first value is back],
+        kept: ["~original value restored"],
+        comment: [original value restored],
       }

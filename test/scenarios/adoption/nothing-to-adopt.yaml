@@ -1,4 +1,4 @@
-name: A line that has nothing to take over says so, and the word counts for no later run
+name: An override with nothing to adopt is reported and does not apply to later runs
 rules: [R1.77, I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
@@ -6,7 +6,7 @@ steps:
     expect: { status: complete }
   - command: adopt env
     expect:
-      { exit: 1, status: failed, code: NOTHING_TO_ADOPT, lines: { env: { status: blocked, says: [nothing that line env would have to take over] } }, writes: 0 }
+      { exit: 1, status: failed, code: NOTHING_TO_ADOPT, lines: { env: { status: blocked, says: [Line env has nothing to adopt] } }, writes: 0 }
   - comment: /lockkeeper adopt env
     expect: { status: failed, lines: { env: { code: NOTHING_TO_ADOPT } }, writes: 0, comment: [NOTHING_TO_ADOPT] }
   - edit: [{ vercel.add: { key: MORE, branch: feat, value: theirs } }]

@@ -1,4 +1,4 @@
-name: A word lets a line take over what was shown and nothing else; another value, and another resource, are shown first
+name: An override adopts only the reported resources and values
 rules: [R1.77, I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, MORE: ours } }]
 steps:
@@ -7,10 +7,10 @@ steps:
     expect: { status: failed, lines: { env: { code: ADOPT_REQUIRED } } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: theirs again } }]
   - command: adopt env
-    expect: { exit: 1, lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [not what was shown] } }, writes: 0 }
+    expect: { exit: 1, lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [differs from what was shown] } }, writes: 0 }
   - edit: [{ vercel.add: { key: MORE, branch: feat, value: more of theirs } }]
   - comment: /lockkeeper adopt env
-    expect: { status: failed, lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [not what was shown] } }, writes: 0 }
+    expect: { status: failed, lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [differs from what was shown] } }, writes: 0 }
   - command: adopt env
     expect:
       {

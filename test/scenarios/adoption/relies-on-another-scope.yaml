@@ -1,4 +1,4 @@
-name: A line may rely on what another scope owns and it would not change; the owner keeps it, and its own destroy removes it
+name: A line may use another scope's resource unchanged, and only the owner's destroy removes it
 rules: [R1.29, R1.76, R1.82, R1.86, R1.97, I5]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://acme.example/shared }]
 steps:

@@ -1,4 +1,4 @@
-name: A line that takes things over says which of them, in a line that waits as well, and the plan counts it
+name: Adopted resources are listed and counted, even for a waiting line
 rules: [R1.36, R1.77]
 plan:
   - { id: db, adapter: neon, op: branch, name: rel }
@@ -10,8 +10,8 @@ steps:
       {
         status: awaiting,
         lines: { env: { status: pending, changes: ['"adopts":true'], notes: { adopts: "~MODE" } } },
-        check: { title: ["adopt 1, create 2"], says: ["waits for db.host, adopt `Vercel variable MODE (production)`"] },
+        check: { title: ["1 to adopt, 2 to create"], says: ["waiting for db.host, adopt `Vercel variable MODE (production)`"] },
         writes: 0,
       }
   - command: plan --env production --branch main
-    expect: { exit: 0, lines: { env: pending }, says: [adopt Vercel variable MODE, "adopt 1, create 2"], writes: 0 }
+    expect: { exit: 0, lines: { env: pending }, says: [adopt Vercel variable MODE, "1 to adopt, 2 to create"], writes: 0 }

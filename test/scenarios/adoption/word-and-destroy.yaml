@@ -1,4 +1,4 @@
-name: A word counts for nothing in a pull request that was closed and opened again
+name: An override does not survive closing and reopening the pull request
 rules: [R1.77, I5]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:

@@ -1,4 +1,4 @@
-name: A word ends with the run that was made for it, though that run failed before the line had its turn
+name: An override ends with its run, even if the run fails before reaching the line
 rules: [R1.77, I5]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

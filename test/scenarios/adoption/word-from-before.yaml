@@ -1,4 +1,4 @@
-name: A word that an earlier version wrote down, bound to no run, is read and takes nothing over
+name: An unbound override from an older version is readable and adopts nothing
 rules: [R1.77]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:

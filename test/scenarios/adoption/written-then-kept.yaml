@@ -1,4 +1,4 @@
-name: What was taken over and written, and is only kept since, gets its first value back
+name: A resource that was adopted, written and then kept is restored to its original value
 rules: [R1.69, R1.98]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
@@ -12,4 +12,4 @@ steps:
   - push: true
     expect: { status: complete, lines: { env: unchanged }, writes: 0 }
   - close: true
-    expect: { status: complete, vercel: { MODE@preview/feat: theirs }, kept: ["~first value is back"] }
+    expect: { status: complete, vercel: { MODE@preview/feat: theirs }, kept: ["~original value restored"] }

@@ -7,7 +7,7 @@ steps:
     chaos:
       - { provider: neon, drop: true }
       - { provider: neon, on: GET /**, skip: 1, times: 10000, fail: { status: 429 } }
-    except: { books: the intent stays until Neon answers }
+    except: { leftovers: the intent stays until Neon answers }
     expect: { status: failed, lines: { db: rollback_failed }, log: "!dead" }
   - push: true
     expect: { status: complete, neon: [feat], writes: [POST /**/reset_password] }

@@ -1,4 +1,4 @@
-name: A run with --local beside the stack that the repository names says so in its receipt
+name: The receipt notes a --local run in a repository that has an installation
 rules: [R1.18]
 host: machine
 policy: { version: 1, stack: lockkeeper }

@@ -1,4 +1,4 @@
-name: A run that nobody knows cannot be run again
+name: An unknown run cannot be retried
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

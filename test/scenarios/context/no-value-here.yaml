@@ -1,4 +1,4 @@
-name: A variable that has no value here is refused and the known ones are listed
+name: A variable without a value in this run is refused
 rules: [R1.23]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.pr.number}.acme.example/" }

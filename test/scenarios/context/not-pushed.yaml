@@ -1,4 +1,4 @@
-name: A commit that is not on the branch is not run by a stack
+name: An installation refuses a commit that is not on the branch
 rules: [R1.16]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

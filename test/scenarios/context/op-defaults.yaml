@@ -1,4 +1,4 @@
-name: An op's defaults take the place of parameters that are not given
+name: Omitted parameters get the op's defaults
 rules: [R1.24]
 plan:
   - { id: db, adapter: neon, op: branch }

@@ -1,4 +1,4 @@
-name: What a scope manages is shown, and nothing is asked or written for it
+name: show lists a scope's resources without provider calls or writes
 rules: [R1.111, I4]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }

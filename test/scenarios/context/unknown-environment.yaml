@@ -1,4 +1,4 @@
-name: An environment that the plan does not declare is refused with those it does
+name: An undeclared environment is refused with the valid names
 rules: [R1.19]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

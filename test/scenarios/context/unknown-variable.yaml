@@ -1,4 +1,4 @@
-name: A variable that does not exist is refused, whatever letters it has
+name: An unknown variable is refused regardless of its characters
 rules: [R1.23]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.git.Branch}.acme.example/" }

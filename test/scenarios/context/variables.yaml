@@ -1,4 +1,4 @@
-name: Variables of the context are filled into strings
+name: Context variables are interpolated into strings
 rules: [R1.23]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.scope}.${ctx.env}.acme.example/${ctx.git.branch}/${ctx.pr.number}" }

@@ -1,4 +1,4 @@
-name: A create whose answer is lost is not sent twice, and what it made is found and undone
+name: After a lost create response, the resource is found and rolled back without resending
 rules: [R1.52, R1.58, R1.59]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

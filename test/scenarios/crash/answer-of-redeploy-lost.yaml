@@ -1,4 +1,4 @@
-name: A redeploy whose answer is lost is looked for and not started twice
+name: After a lost response, the redeploy is looked up instead of started again
 rules: [P8]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }]
 steps:

@@ -1,4 +1,4 @@
-name: A worker that dies between changing a variable and the record loses no redeploy
+name: A crash between updating and recording a variable does not lose the redeploy
 rules: [P8, P4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }]
 steps:
@@ -6,5 +6,5 @@ steps:
     expect: { status: complete }
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: two } }]
-    fate: { of: provider.fetch, line: env, after: 1, is: after }
+    fault: { of: provider.fetch, line: env, after: 1, is: after }
     expect: { status: complete, lines: { env: { status: applied, notes: { redeployed: "true" } } }, writes: ["PATCH /**/env/*", "POST /**/deployments"] }

@@ -1,4 +1,4 @@
-name: A bucket that is away while a run settles is waited for
+name: Finalizing waits for an unavailable bucket
 rules: [R1.3, P5]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,9 +1,9 @@
-name: A controller that dies more often than the queue allows while it prepares ends the run loudly
+name: A dead-lettered prepare step fails the run visibly
 rules: [I11]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:
   - open: feat
     down: { store: table, key: "LEDGER#db", times: 400 }
-    except: { books: the open work of a phase that was never entered stays until the table forgets it }
+    except: { leftovers: the open work of a phase that was never entered stays until its TTL expires }
     expect: { status: failed, problem: INTERRUPTED }

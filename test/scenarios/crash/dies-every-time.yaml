@@ -1,4 +1,4 @@
-name: A line whose provider never answers ends its run, and nothing is left that nobody knows of
+name: A provider that never responds fails the run and leaves no untracked resource
 rules: [R1.70]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

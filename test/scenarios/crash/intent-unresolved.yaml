@@ -1,4 +1,4 @@
-name: An interrupted create that cannot be looked for is left as an intent, and named
+name: An interrupted create that cannot be looked up stays an intent and is reported
 rules: [R1.70, R1.58]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
@@ -7,8 +7,8 @@ steps:
     chaos:
       - { provider: neon, on: POST /projects/*/branches, drop: true }
       - { provider: neon, on: "GET /projects/*/branches", skip: 1, times: 999, fail: { status: 500 } }
-    except: { books: an intent is what this is about, replay: the settle would look again }
+    except: { leftovers: the open intent is under test, replay: finalizing would repeat the lookup }
     expect: { status: failed, codes: [INTENT_UNRESOLVED], ledger: { db: ["intent branch:feat"] }, neon: [feat] }
   - close: true
-    except: { untouched: the branch stands behind an intent of ours }
+    except: { untouched: the branch is covered by our intent }
     expect: { kind: destroy, status: complete, neon: [] }

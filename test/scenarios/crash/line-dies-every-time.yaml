@@ -1,4 +1,4 @@
-name: A line whose job dies more often than the queue allows fails its run loudly
+name: A dead-lettered line job fails the run visibly
 rules: [R1.58, I11]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,8 +1,8 @@
-name: A controller that dies before it queues its lines queues them when its message comes back
+name: After a crash before queuing its lines, the controller queues them on retry
 rules: [I11, P2]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
 steps:
   - open: feat
-    fate: { of: queues.lines, is: before }
+    fault: { of: queues.lines, is: before }
     expect: { status: complete, writes: 2 }

@@ -1,4 +1,4 @@
-name: A store that is away for a while is waited for, and nothing is taken for absent
+name: An unavailable store is retried and never treated as empty
 rules: [R1.3]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A row with something pending and something drifted has a box for each, and each does its own alone
+name: A row with pending changes and drift has an independent checkbox for each
 rules: [R2.18, R2.25, I7]
 policy:
   version: 1
@@ -15,7 +15,7 @@ plan:
   - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one }
 steps:
   - main: true
-  - tickBox: apply
+  - checkbox: apply
     as: robin
     expect: { status: complete, clerk: [https://feat.acme.example/one], rows: { production: in-sync } }
   - edit: [{ vercel.set: { key: MODE, target: production, value: by hand } }]
@@ -24,8 +24,8 @@ steps:
       - { id: env, adapter: vercel, op: env, target: production, values: { MODE: one } }
       - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/two }
   - tick: 60
-    expect: { rows: { production: pending }, ticked: 0 }
-  - tickBox: repair
+    expect: { rows: { production: pending }, checked: 0 }
+  - checkbox: repair
     as: robin
     expect:
       status: complete
@@ -34,6 +34,6 @@ steps:
       clerk: [https://feat.acme.example/one]
       report: { decisions: [{ person: robin, through: tick }] }
       rows: { production: pending }
-  - tickBox: apply
+  - checkbox: apply
     as: robin
     expect: { status: complete, clerk: [https://feat.acme.example/one, https://feat.acme.example/two], rows: { production: in-sync } }

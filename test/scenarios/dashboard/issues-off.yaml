@@ -1,4 +1,4 @@
-name: A repository whose issues are turned off is released as ever, and `runs` says why there is no dashboard
+name: With issues disabled, releases still work and `runs` explains the missing dashboard
 rules: [R2.30]
 policy:
   version: 1
@@ -12,4 +12,4 @@ steps:
   - main: true
     expect: { status: complete, lines: { env: applied }, codes: [ISSUES_OFF] }
   - command: runs
-    expect: { exit: 0, says: ["The dashboard issue cannot be written since 2026", "ISSUES_OFF. Turn issues on in the repository"] }
+    expect: { exit: 0, says: ["The dashboard issue cannot be written since 2026", "ISSUES_OFF. Enable issues in the repository"] }

@@ -1,4 +1,4 @@
-name: A person has everything looked at again, and the rows are fresh, the box is clear, and nothing is written
+name: A rescan refreshes the rows, clears its checkbox and writes nothing
 rules: [R2.3, R2.4, I4]
 policy:
   version: 1
@@ -12,8 +12,8 @@ steps:
   - tick: 60
     expect: { rows: { preview: drift } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: one } }]
-  - tickBox: rescan
-    expect: { kind: drift, status: complete, findings: { by: person }, writes: 0, rows: { preview: in-sync }, ticks: [rescan done], ticked: 0 }
-  - tickBox: rescan
+  - checkbox: rescan
+    expect: { kind: drift, status: complete, findings: { by: person }, writes: 0, rows: { preview: in-sync }, dashboardRequests: [rescan done], checked: 0 }
+  - checkbox: rescan
     as: stranger
-    expect: { runs: [], ticks: [rescan done, rescan refused], toldOnBoard: ["@stranger"] }
+    expect: { runs: [], dashboardRequests: [rescan done, rescan refused], dashboardReplies: ["@stranger"] }

@@ -1,4 +1,4 @@
-name: In a protected environment an approver’s tick of what is pending is one answer to the run that asks, and a second person’s completes it
+name: An approver's dashboard request counts as one of two required approvals
 rules: [R2.17, R2.18, I7, P7]
 policy:
   version: 1
@@ -15,15 +15,15 @@ plan: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: 
 steps:
   - main: true
     expect: { status: awaiting, rows: { production: "pending, asking" } }
-  - tickBox: apply
+  - checkbox: apply
     as: alex
-    expect: { status: awaiting, writes: 0, ticks: [apply done], ticked: 0, rows: { production: "pending, asking" } }
-  - tickBox: apply
+    expect: { status: awaiting, writes: 0, dashboardRequests: [apply done], checked: 0, rows: { production: "pending, asking" } }
+  - checkbox: apply
     as: robin
     expect:
       status: complete
       vercel: { MODE@production: one }
       report: { decisions: [{ person: alex, through: tick }, { person: robin, through: tick }] }
       rows: { production: in-sync }
-      ticks: [apply done, apply done]
-      ticked: 0
+      dashboardRequests: [apply done, apply done]
+      checked: 0

@@ -1,4 +1,4 @@
-name: Whoever may not push ticks for nothing and is told, a bot ticks for nothing and is told nothing; the box is clear for the next one
+name: A request without write access gets a refusal, a bot's is ignored, and the checkbox is cleared
 rules: [R2.4, I5]
 policy:
   version: 1
@@ -11,11 +11,11 @@ steps:
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
   - tick: 60
     expect: { rows: { preview: drift } }
-  - tickBox: repair
+  - checkbox: repair
     as: stranger
-    expect: { runs: [], writes: 0, ticks: [repair refused], ticked: 0, toldOnBoard: ["@stranger", NOT_AN_APPROVER] }
-  - tickBox: repair
+    expect: { runs: [], writes: 0, dashboardRequests: [repair refused], checked: 0, dashboardReplies: ["@stranger", NOT_AN_APPROVER] }
+  - checkbox: repair
     as: renovate[bot]
-    expect: { runs: [], writes: 0, ticks: [repair refused, repair refused], ticked: 0 }
-  - tickBox: repair
-    expect: { status: complete, vercel: { MODE@preview/feat: one }, ticked: 0 }
+    expect: { runs: [], writes: 0, dashboardRequests: [repair refused, repair refused], checked: 0 }
+  - checkbox: repair
+    expect: { status: complete, vercel: { MODE@preview/feat: one }, checked: 0 }

@@ -1,4 +1,4 @@
-name: A frozen environment refuses a tick and says until when; afterwards it is repaired
+name: A frozen environment refuses a dashboard request until the freeze ends
 rules: [R2.24]
 policy:
   version: 1
@@ -15,9 +15,9 @@ steps:
     expect: { rows: { preview: drift } }
   - command: freeze preview --until 2h --reason "year end"
     expect: { exit: 0 }
-  - tickBox: repair
-    expect: { runs: [], writes: 0, ticks: [repair refused], ticked: 0, toldOnBoard: [FROZEN, "is frozen until", year end] }
+  - checkbox: repair
+    expect: { runs: [], writes: 0, dashboardRequests: [repair refused], checked: 0, dashboardReplies: [FROZEN, "is frozen until", year end] }
   - command: unfreeze preview
     expect: { exit: 0 }
-  - tickBox: repair
+  - checkbox: repair
     expect: { status: complete, vercel: { MODE@preview/feat: one } }

@@ -1,4 +1,4 @@
-name: Drift that went away before its repair is a success with nothing to do, and receipt and person are told
+name: Repairing drift that is already resolved succeeds and reports no changes
 rules: [R2.23, I3]
 policy:
   version: 1
@@ -12,11 +12,11 @@ steps:
   - tick: 60
     expect: { rows: { preview: drift } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: one } }]
-  - tickBox: repair
+  - checkbox: repair
     expect:
       status: complete
       warnings: [DRIFT_GONE]
       writes: 0
       rows: { preview: in-sync }
-      ticks: [repair done]
-      toldOnBoard: [DRIFT_GONE]
+      dashboardRequests: [repair done]
+      dashboardReplies: [DRIFT_GONE]

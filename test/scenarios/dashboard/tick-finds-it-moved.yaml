@@ -1,4 +1,4 @@
-name: Drift that moved since is left as it is; the row shows it fresh, the person is told once, and a tick of what it shows now repairs it
+name: A request for outdated drift changes nothing, refreshes the row and notifies the requester once
 rules: [R2.20, R2.21, I12]
 policy:
   version: 1
@@ -12,14 +12,14 @@ steps:
   - tick: 60
     expect: { rows: { preview: drift } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by another hand } }]
-  - tickBox: repair
+  - checkbox: repair
     expect:
       runs: [stale, complete]
       writes: 0
       vercel: { MODE@preview/feat: by another hand }
       rows: { preview: drift }
-      ticks: [repair refused]
-      ticked: 0
-      toldOnBoard: ["@kim", TICK_STALE, "!DRIFT_GONE"]
-  - tickBox: repair
-    expect: { status: complete, vercel: { MODE@preview/feat: one }, rows: { preview: in-sync }, ticks: [repair refused, repair done] }
+      dashboardRequests: [repair refused]
+      checked: 0
+      dashboardReplies: ["@kim", TICK_STALE, "!DRIFT_GONE"]
+  - checkbox: repair
+    expect: { status: complete, vercel: { MODE@preview/feat: one }, rows: { preview: in-sync }, dashboardRequests: [repair refused, repair done] }

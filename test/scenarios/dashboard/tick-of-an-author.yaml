@@ -1,4 +1,4 @@
-name: Whoever wrote the commit does not approve its repair, and a person who is no approver neither
+name: Neither the commit's author nor a non-approver can approve a repair
 rules: [R2.4, I7]
 policy:
   version: 1
@@ -13,12 +13,12 @@ plan: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: 
 steps:
   - main: true
     as: kim
-  - tickBox: apply
+  - checkbox: apply
     as: kim
-    expect: { runs: [], writes: 0, ticks: [apply refused], toldOnBoard: ["@kim", NOT_AN_APPROVER] }
-  - tickBox: apply
+    expect: { runs: [], writes: 0, dashboardRequests: [apply refused], dashboardReplies: ["@kim", NOT_AN_APPROVER] }
+  - checkbox: apply
     as: alex
-    expect: { runs: [], writes: 0, toldOnBoard: ["@alex", NOT_AN_APPROVER] }
-  - tickBox: apply
+    expect: { runs: [], writes: 0, dashboardReplies: ["@alex", NOT_AN_APPROVER] }
+  - checkbox: apply
     as: robin
     expect: { status: complete, rows: { production: in-sync } }

@@ -1,4 +1,4 @@
-name: A digest, a run or an environment that somebody writes into the body starts nothing that the row does not show
+name: Editing a digest, run or environment in the issue cannot start anything the row does not show
 rules: [R2.20, I7]
 policy:
   version: 1
@@ -11,15 +11,15 @@ steps:
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
   - tick: 60
     expect: { rows: { preview: drift } }
-  - editBoard: { from: '- \[ \] (\*\*Repair\*\*.*) digest="[0-9a-f]{4}', to: '- [x] $1 digest="dead' }
+  - editDashboard: { from: '- \[ \] (\*\*Repair\*\*.*) digest="[0-9a-f]{4}', to: '- [x] $1 digest="dead' }
     expect:
       {
         runs: [],
         writes: 0,
         vercel: { MODE@preview/feat: by hand },
-        ticks: [repair refused],
+        dashboardRequests: [repair refused],
         codes: [TICK_STALE],
-        toldOnBoard: [TICK_STALE],
+        dashboardReplies: [TICK_STALE],
         rows: { preview: drift },
-        ticked: 0,
+        checked: 0,
       }

@@ -1,4 +1,4 @@
-name: A tick whose run could not begin to write within the hour has run out, and the person is asked for a fresh one
+name: A dashboard request expires if its run cannot start writing within an hour
 rules: [I11]
 policy:
   version: 1
@@ -12,13 +12,13 @@ steps:
   - tick: 60
     expect: { rows: { preview: drift } }
   - held: { minutes: 90, environment: preview }
-  - tickBox: repair
+  - checkbox: repair
     expect:
       {
         runs: [expired, complete],
         writes: 0,
         vercel: { MODE@preview/feat: by hand },
-        ticks: [repair expired],
-        ticked: 0,
-        toldOnBoard: [EXPIRED, Tick the box again],
+        dashboardRequests: [repair expired],
+        checked: 0,
+        dashboardReplies: [EXPIRED, Select the checkbox again],
       }

@@ -1,4 +1,4 @@
-name: A tick puts back what was edited outside, and nothing of what is pending; the row is in sync, and the box is clear
+name: A repair request reverts only drift, updates the row and clears the checkbox
 rules: [R2.17, R2.24, I7, I10]
 policy:
   version: 1
@@ -12,8 +12,8 @@ steps:
     expect: { status: complete, rows: { preview: in-sync } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
   - tick: 60
-    expect: { kind: drift, rows: { preview: drift }, ticked: 0 }
-  - tickBox: repair
+    expect: { kind: drift, rows: { preview: drift }, checked: 0 }
+  - checkbox: repair
     expect:
       kind: apply
       status: complete
@@ -21,5 +21,5 @@ steps:
       lines: { env: applied }
       vercel: { MODE@preview/feat: one }
       rows: { preview: in-sync }
-      ticks: [repair done]
-      ticked: 0
+      dashboardRequests: [repair done]
+      checked: 0

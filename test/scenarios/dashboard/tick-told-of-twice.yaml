@@ -1,4 +1,4 @@
-name: A tick that GitHub tells of twice, and a box that two people tick, start one run
+name: A duplicate webhook or a second requester starts only one run
 rules: [I10, P6]
 policy:
   version: 1
@@ -11,9 +11,9 @@ steps:
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
   - tick: 60
     expect: { rows: { preview: drift } }
-  - tickBox: repair
+  - checkbox: repair
     undelivered: true
   - redeliver: true
-    expect: { runs: [complete], ticks: [repair done], vercel: { MODE@preview/feat: one }, rows: { preview: in-sync } }
+    expect: { runs: [complete], dashboardRequests: [repair done], vercel: { MODE@preview/feat: one }, rows: { preview: in-sync } }
   - redeliver: true
     expect: { runs: [], writes: 0 }

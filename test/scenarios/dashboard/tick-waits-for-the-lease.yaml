@@ -1,4 +1,4 @@
-name: A run of a tick that meets a held lease waits for it, as any run does, and repairs within the hour
+name: A dashboard request waits for a held lease and then repairs
 rules: [I9, I11]
 policy:
   version: 1
@@ -12,5 +12,5 @@ steps:
   - tick: 60
     expect: { rows: { preview: drift } }
   - held: { minutes: 20, environment: preview }
-  - tickBox: repair
-    expect: { status: complete, vercel: { MODE@preview/feat: one }, ticks: [repair done] }
+  - checkbox: repair
+    expect: { status: complete, vercel: { MODE@preview/feat: one }, dashboardRequests: [repair done] }

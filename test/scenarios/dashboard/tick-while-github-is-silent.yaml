@@ -1,4 +1,4 @@
-name: While GitHub does not say who may do it nothing is done, and after ten minutes the person is asked to tick again
+name: A request that GitHub cannot authorize does nothing and is refused after ten minutes
 rules: [I11]
 policy:
   version: 1
@@ -11,6 +11,6 @@ steps:
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
   - tick: 60
     expect: { rows: { preview: drift } }
-  - tickBox: repair
+  - checkbox: repair
     chaos: [{ provider: github, on: "GET /repos/*/*/collaborators/*/permission", times: 999, fail: { status: 503 } }]
-    expect: { runs: [], writes: 0, ticks: [repair refused], codes: [TICK_UNVERIFIED], toldOnBoard: [TICK_UNVERIFIED] }
+    expect: { runs: [], writes: 0, dashboardRequests: [repair refused], codes: [TICK_UNVERIFIED], dashboardReplies: [TICK_UNVERIFIED] }

@@ -1,4 +1,4 @@
-name: A run that is over cannot be cancelled, and whoever tries is told what takes away what it created
+name: Cancelling a finished run is refused and suggests undo
 rules: [P1]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

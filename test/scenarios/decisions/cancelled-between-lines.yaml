@@ -1,4 +1,4 @@
-name: A run that is cancelled between two lines starts no further one, leaves what was approved and applied, and says what removes it
+name: Cancelling between lines starts no more lines, keeps applied changes and suggests undo
 rules: [I7, P1]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
@@ -16,4 +16,4 @@ steps:
       clerk: [https://one.acme.example/]
       writes: 1
       report: { stays: ["*"] }
-      says: Applied before, and stays
+      says: Already applied

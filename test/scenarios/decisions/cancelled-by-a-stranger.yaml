@@ -1,4 +1,4 @@
-name: Where people approve, only they cancel
+name: Only approvers can cancel a protected run
 rules: [I7]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A run that is cancelled at its question ends there, and an approval of it approves nothing later
+name: A run cancelled while awaiting approval cannot be approved later
 rules: [I7, P7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
@@ -15,10 +15,10 @@ steps:
         exit: 0,
         status: cancelled,
         codes: [CANCELLED],
-        says: ["Nothing had been written", "!undo"],
+        says: ["No changes were made", "!undo"],
         runLog: cancelled,
         writes: 0,
-        check: { conclusion: cancelled, title: nothing written },
+        check: { conclusion: cancelled, title: no changes made },
       }
   - command: retry $run
     as: robin

@@ -1,4 +1,4 @@
-name: With recheck a chain of three lines and a deployment in production are asked about exactly once
+name: With recheck, three chained lines and a deployment need exactly one approval
 rules: [R4.5, R4.16, I7]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: Rejected after an earlier round had applied something, it leaves that and says what removes it; in production that is asked about, too
+name: A rejection keeps changes from an earlier round and suggests undo, which needs approval in production
 rules: [I6, I7, P7, R4.1]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
@@ -19,7 +19,7 @@ steps:
         status: rejected,
         writes: 0,
         report: { stays: ["*"] },
-        says: [1 resource applied before stays, "Applied before, and stays", "lockkeeper undo"],
+        says: [1 resource already applied, "Already applied", "lockkeeper undo"],
         clerk: [https://one.acme.example/],
       }
   - command: undo $run --env production --branch main
@@ -27,4 +27,4 @@ steps:
     expect: { exit: 2, code: ENV_NOT_APPROVED, kind: prune, status: awaiting, writes: 0, clerk: [https://one.acme.example/] }
   - command: approve $digest
     as: robin
-    expect: { exit: 0, status: complete, kind: prune, says: Undone what a run created, clerk: [], vercel: { APP_MODE@production: theirs } }
+    expect: { exit: 0, status: complete, kind: prune, says: Undo removed resources, clerk: [], vercel: { APP_MODE@production: theirs } }

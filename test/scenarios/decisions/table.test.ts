@@ -16,17 +16,17 @@ const github = z.strictObject({
   bots: z.array(z.string()).optional(),
   teams: z.record(z.string(), z.array(z.string())).optional(),
 });
-/** A person by their login, or `team organization/slug`; the rest as it stands in the file. */
+/** An environment's policy block. Approvers are logins or `team organization/slug`. */
 const block = z.looseObject({ approvers: z.array(z.string()).optional() });
 const given = z.strictObject({
   by: z.string(),
   through: z.enum(['aws', 'github', 'slack', 'machine']).default('aws'),
   verdict: z.enum(['approve', 'reject']).default('approve'),
-  /** The AWS principal or Slack member it comes from, where that is not the person's own. */
+  /** Overrides the user's own AWS principal or Slack member id. */
   as: z.string().optional(),
-  /** What changes at GitHub before it is judged. */
+  /** Changes on GitHub before the decision is evaluated. */
   meanwhile: github.optional(),
-  /** What GitHub does not answer. */
+  /** The GitHub lookup that fails. */
   down: z.enum(['permission', 'isPerson', 'inTeam', 'authorsOf']).optional(),
 });
 const row = z.strictObject({
@@ -44,8 +44,8 @@ const row = z.strictObject({
     .prefault({}),
   github: github.default({}),
   before: z.enum(['expired', 'frozen', 'superseded', 'broken']).optional(),
-  answers: z.array(z.union([z.string().transform((by) => given.parse({ by })), given])),
-  is: z.enum(['complete', 'asked', 'rejected', 'expired', 'superseded']),
+  decisions: z.array(z.union([z.string().transform((by) => given.parse({ by })), given])),
+  is: z.enum(['complete', 'awaiting', 'rejected', 'expired', 'superseded']),
   refused: z.record(z.string(), z.string()).default({}),
   approved: z.array(z.string()).default([]),
 });
@@ -62,7 +62,7 @@ const approver = (name: string) =>
   name.startsWith('team ') ? { team: name.slice('team '.length) } : { github: name, aws: principalOf(name.toLowerCase()), slack: memberOf(name) };
 const written = ({ approvers, ...rest }: Row['production']) => ({ ...rest, ...(approvers && { approvers: approvers.map(approver) }) });
 
-/** The policy of a row. An environment nobody uses maps everybody: who may decide says the environment, who somebody is says the file. */
+/** An unused environment maps all users to principals without making them production approvers. */
 function policyOf({ production, others }: Row): string {
   const environments = Object.fromEntries(Object.entries({ production, ...others }).map(([name, said]) => [name, written(said)]));
   return JSON.stringify({ version: 1, environments: { nowhere: { approvers: everybody.map(approver) }, ...environments } });
@@ -90,9 +90,9 @@ function personOf({ by, through, as }: z.output<typeof given>): Person {
   return through === 'slack' ? { name: by, through, principal: as ?? memberOf(by) } : { name: by, through };
 }
 
-/** Gives the answers one after the other, each judged before the next, and says how the run then stands. */
-async function play(bench: Workbench, run: Run, answers: Row['answers']): Promise<Run> {
-  for (const one of answers) {
+/** Submits and evaluates the decisions one at a time. */
+async function play(bench: Workbench, run: Run, decisions: Row['decisions']): Promise<Run> {
+  for (const one of decisions) {
     await writeAnswer(bench, run, one.verdict, personOf(one));
     atGithub(bench, one.meanwhile ?? {});
     const silent = (question: keyof CodeHost) => {
@@ -106,7 +106,7 @@ async function play(bench: Workbench, run: Run, answers: Row['answers']): Promis
 }
 
 describe('the decision table', () => {
-  test('has forty rows and more, each with a name of its own', () => {
+  test('has at least forty uniquely named rows', () => {
     expect(table.length).toBeGreaterThanOrEqual(40);
     expect(new Set(table.map(({ row: name }) => name)).size).toBe(table.length);
   });
@@ -124,12 +124,12 @@ describe('the decision table', () => {
     expect(asked.phase).toBe('awaiting');
     await befall(bench, asked, one.before);
 
-    const stands = await play(bench, asked, one.answers);
+    const stands = await play(bench, asked, one.decisions);
 
-    expect(stands.phase === 'awaiting' ? 'asked' : stands.outcome).toBe(one.is);
+    expect(stands.phase === 'awaiting' ? 'awaiting' : stands.outcome).toBe(one.is);
     expect(bench.provider.writes).toHaveLength(one.is === 'complete' ? 1 : 0);
-    expect(stands.approvals?.by ?? []).toEqual(one.is === 'asked' && one.before === undefined ? one.approved : (stands.approvals?.by ?? []));
-    const told = bench.logged.filter(({ message }) => message === 'a decision does not count').map(({ fields = {} }) => [fields['person'], fields['code']]);
+    expect(stands.approvals?.by ?? []).toEqual(one.is === 'awaiting' && one.before === undefined ? one.approved : (stands.approvals?.by ?? []));
+    const told = bench.logged.filter(({ message }) => message === 'decision ignored').map(({ fields = {} }) => [fields['person'], fields['code']]);
     expect(Object.fromEntries(told)).toEqual(one.refused);
   });
 });

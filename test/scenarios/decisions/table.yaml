@@ -1,335 +1,335 @@
-# Who may decide. README.md tells what a row holds.
+# Approval rules. README.md describes the row format.
 
-# By role, where policy lists nobody
-- { row: "An administrator approves", answers: [ada], is: complete }
-- { row: "A maintainer approves", answers: [mona], is: complete }
-- { row: "Somebody who may push does not", answers: [bob], is: asked, refused: { bob: NOT_AN_APPROVER } }
-- { row: "Somebody who may read does not", run: { author: [kim] }, answers: [eve], is: asked, refused: { eve: NOT_AN_APPROVER } }
-- { row: "A rejection takes the same role", answers: [{ by: bob, verdict: reject }], is: asked, refused: { bob: NOT_AN_APPROVER } }
-- { row: "An administrator rejects", answers: [{ by: ada, verdict: reject }], is: rejected }
-- { row: "A role of the past is none", github: { roles: { ada: write } }, answers: [ada], is: asked, refused: { ada: NOT_AN_APPROVER } }
+# Repository roles, when the policy lists no approvers
+- { row: "An administrator approves", decisions: [ada], is: complete }
+- { row: "A maintainer approves", decisions: [mona], is: complete }
+- { row: "Write access is not enough to approve", decisions: [bob], is: awaiting, refused: { bob: NOT_AN_APPROVER } }
+- { row: "Read access is not enough to approve", run: { author: [kim] }, decisions: [eve], is: awaiting, refused: { eve: NOT_AN_APPROVER } }
+- { row: "Rejecting requires the same role", decisions: [{ by: bob, verdict: reject }], is: awaiting, refused: { bob: NOT_AN_APPROVER } }
+- { row: "An administrator rejects", decisions: [{ by: ada, verdict: reject }], is: rejected }
+- { row: "A former administrator cannot approve", github: { roles: { ada: write } }, decisions: [ada], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
 
-# By the list
-- { row: "One of the list approves whatever their role", production: { approvers: [eve] }, run: { author: [kim] }, answers: [eve], is: complete }
-- { row: "An administrator who is not in the list does not", production: { approvers: [bob] }, answers: [ada], is: asked, refused: { ada: NOT_AN_APPROVER } }
-- { row: "Logins are equal whatever their letters", production: { approvers: [BOB] }, answers: [{ by: Bob, through: github }], is: complete }
+# Listed approvers
+- { row: "A listed user approves regardless of role", production: { approvers: [eve] }, run: { author: [kim] }, decisions: [eve], is: complete }
+- { row: "An unlisted administrator cannot approve", production: { approvers: [bob] }, decisions: [ada], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
+- { row: "Logins are case-insensitive", production: { approvers: [BOB] }, decisions: [{ by: Bob, through: github }], is: complete }
 - {
-    row: "The list of staging does not speak for production",
+    row: "Another environment’s approver cannot approve production",
     others: { preview: { protected: true, approvers: [bob] } },
     production: { approvers: [ada] },
-    answers: [bob],
-    is: asked,
+    decisions: [bob],
+    is: awaiting,
     refused: { bob: NOT_AN_APPROVER },
   }
 
-# The author, and whoever triggered it
-- { row: "The author does not approve", run: { author: [ada] }, answers: [ada], is: asked, refused: { ada: NOT_AN_APPROVER } }
-- { row: "Nor whoever only committed it", run: { author: [eve, ADA] }, answers: [ada], is: asked, refused: { ada: NOT_AN_APPROVER } }
-- { row: "The author withdraws their own by a rejection", run: { author: [ada] }, answers: [{ by: ada, verdict: reject }], is: rejected }
-- { row: "Whoever started it does not approve", run: { by: ada }, answers: [ada], is: asked, refused: { ada: NOT_AN_APPROVER } }
-- { row: "Not on another surface either", run: { by: ada }, answers: [{ by: ada, through: github }], is: asked, refused: { ada: NOT_AN_APPROVER } }
+# Self-approval
+- { row: "The author cannot approve", run: { author: [ada] }, decisions: [ada], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
+- { row: "The committer cannot approve", run: { author: [eve, ADA] }, decisions: [ada], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
+- { row: "The author can reject", run: { author: [ada] }, decisions: [{ by: ada, verdict: reject }], is: rejected }
+- { row: "The user who started the run cannot approve", run: { by: ada }, decisions: [ada], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
+- { row: "The user who started the run cannot approve on GitHub", run: { by: ada }, decisions: [{ by: ada, through: github }], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
 - {
-    row: "Being listed does not change that",
+    row: "A listed author cannot approve",
     production: { approvers: [ada, mona] },
     run: { author: [ada] },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
-- { row: "The author approves where policy lets them", production: { allow_self: true }, run: { author: [ada] }, answers: [ada], is: complete }
-- { row: "Whoever started it does, too", production: { allow_self: true }, run: { by: ada }, answers: [ada], is: complete }
+- { row: "allow_self lets the author approve", production: { allow_self: true }, run: { author: [ada] }, decisions: [ada], is: complete }
+- { row: "allow_self lets the user who started the run approve", production: { allow_self: true }, run: { by: ada }, decisions: [ada], is: complete }
 - {
-    row: "That makes nobody an approver",
+    row: "allow_self does not make the author an approver",
     production: { allow_self: true },
     run: { author: [bob], by: bob },
-    answers: [bob],
-    is: asked,
+    decisions: [bob],
+    is: awaiting,
     refused: { bob: NOT_AN_APPROVER },
   }
 - {
-    row: "Of two environments both have to let them",
+    row: "Every environment must set allow_self",
     production: { allow_self: true },
     others: { preview: { protected: true } },
     run: { environment: preview, writes: production, author: [ada] },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
 - {
-    row: "A bot’s commit belongs to whoever triggered it",
+    row: "The user who triggered a bot’s commit cannot approve",
     run: { author: ["renovate[bot]"], by: ada },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
-- { row: "A bot’s commit is anybody else’s to approve", run: { author: ["renovate[bot]"], by: ada }, answers: [mona], is: complete }
+- { row: "Another user can approve a bot’s commit", run: { author: ["renovate[bot]"], by: ada }, decisions: [mona], is: complete }
 - {
-    row: "What a bot triggered is the author’s all the same",
+    row: "The author cannot approve a run triggered by a bot",
     run: { author: [ada], by: "merge-queue[bot]" },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
 
-# No person
-- { row: "An app approves nothing", github: { bots: [ada] }, answers: [{ by: ada, through: github }], is: asked, refused: { ada: APPROVER_NOT_A_PERSON } }
+# Bots and unverified identities
+- { row: "An app cannot approve", github: { bots: [ada] }, decisions: [{ by: ada, through: github }], is: awaiting, refused: { ada: APPROVER_NOT_A_PERSON } }
 - {
-    row: "A listed bot approves nothing",
+    row: "A listed bot cannot approve",
     production: { approvers: [deploy-bot] },
     github: { bots: [deploy-bot] },
-    answers: [{ by: deploy-bot, through: github }],
-    is: asked,
+    decisions: [{ by: deploy-bot, through: github }],
+    is: awaiting,
     refused: { deploy-bot: APPROVER_NOT_A_PERSON },
   }
 - {
-    row: "A bot rejects nothing",
+    row: "A bot cannot reject",
     production: { approvers: [deploy-bot] },
     github: { bots: [deploy-bot] },
-    answers: [{ by: deploy-bot, through: github, verdict: reject }],
-    is: asked,
+    decisions: [{ by: deploy-bot, through: github, verdict: reject }],
+    is: awaiting,
     refused: { deploy-bot: APPROVER_NOT_A_PERSON },
   }
 - {
-    row: "A principal that is mapped to nobody approves nothing",
-    answers: [{ by: ada, as: "arn:aws:iam::123456789012:user/stranger" }],
-    is: asked,
+    row: "An unmapped principal cannot approve",
+    decisions: [{ by: ada, as: "arn:aws:iam::123456789012:user/stranger" }],
+    is: awaiting,
     refused: { ada: APPROVER_NOT_A_PERSON },
   }
 - {
-    row: "Nor one that is mapped to somebody else",
-    answers: [{ by: ada, as: "arn:aws:iam::123456789012:user/bob" }],
-    is: asked,
+    row: "A principal cannot approve as another user",
+    decisions: [{ by: ada, as: "arn:aws:iam::123456789012:user/bob" }],
+    is: awaiting,
     refused: { ada: APPROVER_NOT_A_PERSON },
   }
-- { row: "A name at a machine is nobody on a deployed stack", answers: [{ by: ada, through: machine }], is: asked, refused: { ada: APPROVER_NOT_A_PERSON } }
+- { row: "An installation ignores a local user", decisions: [{ by: ada, through: machine }], is: awaiting, refused: { ada: APPROVER_NOT_A_PERSON } }
 - {
-    row: "At their own machine whoever sits there decides",
+    row: "The local user decides a local run",
     stack: embedded,
     run: { author: [kim], by: kim },
-    answers: [{ by: kim, through: machine }],
+    decisions: [{ by: kim, through: machine }],
     is: complete,
   }
-- { row: "And is enough where two must approve", stack: embedded, production: { required: 2 }, answers: [{ by: kim, through: machine }], is: complete }
+- { row: "One local approval is enough even if two are required", stack: embedded, production: { required: 2 }, decisions: [{ by: kim, through: machine }], is: complete }
 
 # Former members
 - {
-    row: "One who is listed and has left the repository approves nothing",
+    row: "A listed user who left the repository cannot approve",
     production: { approvers: [mona] },
     github: { roles: { mona: none } },
-    answers: [{ by: mona, through: github }],
-    is: asked,
+    decisions: [{ by: mona, through: github }],
+    is: awaiting,
     refused: { mona: NOT_AN_APPROVER },
   }
 - {
-    row: "Through AWS the list and the mapping are enough: whoever leaves is taken out of the policy",
+    row: "A listed and mapped AWS principal needs no GitHub access",
     production: { approvers: [mona] },
     github: { roles: { mona: none } },
-    answers: [mona],
+    decisions: [mona],
     is: complete,
   }
 - {
-    row: "One who leaves between the answer and its judgement has approved nothing",
-    answers: [{ by: mona, meanwhile: { roles: { mona: none } } }],
-    is: asked,
+    row: "An approval does not count if the user leaves before it is evaluated",
+    decisions: [{ by: mona, meanwhile: { roles: { mona: none } } }],
+    is: awaiting,
     refused: { mona: NOT_AN_APPROVER },
   }
 - {
-    row: "One who has left the team approves nothing",
+    row: "A former team member cannot approve",
     production: { approvers: [team acme/releases] },
     github: { teams: { acme/releases: [] } },
-    answers: [bob],
-    is: asked,
+    decisions: [bob],
+    is: awaiting,
     refused: { bob: NOT_AN_APPROVER },
   }
 
 # Teams
 - {
-    row: "A member of the team approves",
+    row: "A team member approves",
     production: { approvers: [team acme/releases] },
     github: { teams: { acme/releases: [Bob] } },
-    answers: [bob],
+    decisions: [bob],
     is: complete,
   }
 - {
-    row: "A person beside the team does, too",
+    row: "A user listed next to a team approves",
     production: { approvers: [team acme/releases, eve] },
     run: { author: [kim] },
     github: { teams: { acme/releases: [bob] } },
-    answers: [eve],
+    decisions: [eve],
     is: complete,
   }
 - {
-    row: "One of several teams is enough",
+    row: "Membership in one listed team is enough",
     production: { approvers: [team acme/owners, team acme/releases] },
     github: { teams: { acme/owners: [], acme/releases: [bob] } },
-    answers: [bob],
+    decisions: [bob],
     is: complete,
   }
 - {
-    row: "An administrator outside of the team does not",
+    row: "An administrator outside the team cannot approve",
     production: { approvers: [team acme/releases] },
     github: { teams: { acme/releases: [bob] } },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
 - {
-    row: "A team that GitHub does not show has nobody",
+    row: "An inaccessible team has no members",
     production: { approvers: [team acme/hidden] },
-    answers: [bob],
-    is: asked,
+    decisions: [bob],
+    is: awaiting,
     refused: { bob: NOT_AN_APPROVER },
   }
 - {
-    row: "The author is no approver because of a team",
+    row: "Team membership does not let the author approve",
     production: { approvers: [team acme/releases] },
     run: { author: [bob] },
     github: { teams: { acme/releases: [bob] } },
-    answers: [bob],
-    is: asked,
+    decisions: [bob],
+    is: awaiting,
     refused: { bob: NOT_AN_APPROVER },
   }
 
-# Several
-- { row: "One of two is not enough", production: { required: 2 }, answers: [ada], is: asked, approved: [ada] }
-- { row: "Two of three are", production: { required: 2, approvers: [ada, mona, kim] }, answers: [ada, kim], is: complete }
-- { row: "One person twice is one", production: { required: 2 }, answers: [ada, { by: ada, through: github }], is: asked, approved: [ada] }
-- { row: "Whatever the letters of their name", production: { required: 2 }, answers: [ada, { by: ADA, through: github }], is: asked, approved: [ADA] }
+# Multiple approvals
+- { row: "One of two approvals is not enough", production: { required: 2 }, decisions: [ada], is: awaiting, approved: [ada] }
+- { row: "Two of three approvers are enough", production: { required: 2, approvers: [ada, mona, kim] }, decisions: [ada, kim], is: complete }
+- { row: "One user counts once across channels", production: { required: 2 }, decisions: [ada, { by: ada, through: github }], is: awaiting, approved: [ada] }
+- { row: "One user counts once regardless of case", production: { required: 2 }, decisions: [ada, { by: ADA, through: github }], is: awaiting, approved: [ADA] }
 - {
-    row: "The author makes no second",
+    row: "The author does not count as a second approver",
     production: { required: 2 },
     run: { author: [kim] },
-    answers: [ada, kim],
-    is: asked,
+    decisions: [ada, kim],
+    is: awaiting,
     approved: [ada],
     refused: { kim: NOT_AN_APPROVER },
   }
 - {
-    row: "The author makes a second where policy lets them",
+    row: "With allow_self the author counts as a second approver",
     production: { required: 2, allow_self: true },
     run: { author: [kim] },
-    answers: [ada, kim],
+    decisions: [ada, kim],
     is: complete,
   }
 - {
-    row: "One rejection outweighs two approvals that come with it",
+    row: "One rejection overrides two approvals",
     production: { required: 3 },
-    answers: [ada, mona, { by: kim, verdict: reject }],
+    decisions: [ada, mona, { by: kim, verdict: reject }],
     is: rejected,
   }
 - {
-    row: "A rejection that does not count outweighs nothing",
+    row: "An unauthorized rejection has no effect",
     production: { required: 2 },
-    answers: [ada, { by: bob, verdict: reject }, mona],
+    decisions: [ada, { by: bob, verdict: reject }, mona],
     is: complete,
     refused: { bob: NOT_AN_APPROVER },
   }
 - {
-    row: "One who lost the role meanwhile is not counted any more",
+    row: "An approval stops counting when its user loses the role",
     production: { required: 2 },
-    answers: [{ by: ada }, { by: mona, meanwhile: { roles: { ada: write } } }],
-    is: asked,
+    decisions: [{ by: ada }, { by: mona, meanwhile: { roles: { ada: write } } }],
+    is: awaiting,
     approved: [mona],
     refused: { ada: NOT_AN_APPROVER },
   }
 - {
-    row: "The stricter of two environments says how many",
+    row: "The stricter environment sets the required number",
     production: { required: 2 },
     others: { preview: { protected: true } },
     run: { environment: preview, writes: production },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     approved: [ada],
   }
 
-# What is written decides who is asked
+# Lines that write to another environment
 - {
-    row: "A preview whose line writes production asks its approvers",
+    row: "A preview that writes production needs a production approver",
     production: { approvers: [bob] },
     run: { environment: preview, writes: production },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
-- { row: "Who then approve it", production: { approvers: [bob] }, run: { environment: preview, writes: production }, answers: [bob], is: complete }
+- { row: "A production approver approves a preview that writes production", production: { approvers: [bob] }, run: { environment: preview, writes: production }, decisions: [bob], is: complete }
 - {
-    row: "Of two lists one has to be in both",
+    row: "An approver of only one of two environments cannot approve",
     production: { approvers: [ada, bob] },
     others: { preview: { protected: true, approvers: [bob] } },
     run: { environment: preview, writes: production },
-    answers: [ada],
-    is: asked,
+    decisions: [ada],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
 - {
-    row: "Whoever is in both approves",
+    row: "An approver of both environments approves",
     production: { approvers: [ada, bob] },
     others: { preview: { protected: true, approvers: [bob] } },
     run: { environment: preview, writes: production },
-    answers: [bob],
+    decisions: [bob],
     is: complete,
   }
 - {
-    row: "An environment called otherwise is no other’s",
+    row: "Environment names are case-sensitive",
     production: { approvers: [ada] },
     others: { Production: { approvers: [bob] } },
-    answers: [bob],
-    is: asked,
+    decisions: [bob],
+    is: awaiting,
     refused: { bob: NOT_AN_APPROVER },
   }
 
-# The moment
-- { row: "An approval after the end approves nothing", before: expired, answers: [ada], is: expired }
-- { row: "What is approved while it is frozen waits", before: frozen, answers: [ada], is: asked }
-- { row: "A rejection while it is frozen ends it", before: frozen, answers: [{ by: ada, verdict: reject }], is: rejected }
-- { row: "A question whose run has ended takes no answer", before: superseded, answers: [ada], is: superseded }
-- { row: "Nobody decides while the policy has a mistake in it", before: broken, answers: [ada], is: asked }
-- { row: "Nobody decides while GitHub does not tell roles", answers: [{ by: ada, down: permission }], is: asked }
-- { row: "Nobody decides while GitHub does not tell authors", answers: [{ by: ada, down: authorsOf }], is: asked }
-- { row: "Nobody decides while GitHub does not tell accounts", answers: [{ by: ada, through: github, down: isPerson }], is: asked }
+# Expiry, freezes and outages
+- { row: "An expired request cannot be approved", before: expired, decisions: [ada], is: expired }
+- { row: "An approved run waits during a freeze", before: frozen, decisions: [ada], is: awaiting }
+- { row: "A rejection during a freeze ends the run", before: frozen, decisions: [{ by: ada, verdict: reject }], is: rejected }
+- { row: "A superseded request cannot be approved", before: superseded, decisions: [ada], is: superseded }
+- { row: "No decision counts while the policy is invalid", before: broken, decisions: [ada], is: awaiting }
+- { row: "No decision counts while the role lookup fails", decisions: [{ by: ada, down: permission }], is: awaiting }
+- { row: "No decision counts while the author lookup fails", decisions: [{ by: ada, down: authorsOf }], is: awaiting }
+- { row: "No decision counts while the account lookup fails", decisions: [{ by: ada, through: github, down: isPerson }], is: awaiting }
 - {
-    row: "Nobody decides while GitHub does not tell teams",
+    row: "No decision counts while the team lookup fails",
     production: { approvers: [team acme/releases] },
     github: { teams: { acme/releases: [bob] } },
-    answers: [{ by: bob, down: inTeam }],
-    is: asked,
+    decisions: [{ by: bob, down: inTeam }],
+    is: awaiting,
   }
 
 # In Slack
-- { row: "A Slack member is the person that policy maps", answers: [{ by: mona, through: slack }], is: complete }
+- { row: "A mapped Slack member approves", decisions: [{ by: mona, through: slack }], is: complete }
 - {
-    row: "A member that is mapped to nobody approves nothing",
-    answers: [{ by: mona, through: slack, as: U0STRANGER }],
-    is: asked,
+    row: "An unmapped Slack member cannot approve",
+    decisions: [{ by: mona, through: slack, as: U0STRANGER }],
+    is: awaiting,
     refused: { mona: APPROVER_NOT_A_PERSON },
   }
 - {
-    row: "Nor a member that is mapped to somebody else",
-    answers: [{ by: mona, through: slack, as: U0BOB00000 }],
-    is: asked,
+    row: "A Slack member cannot approve as another user",
+    decisions: [{ by: mona, through: slack, as: U0BOB00000 }],
+    is: awaiting,
     refused: { mona: APPROVER_NOT_A_PERSON },
   }
 - {
-    row: "A member whose account is an app’s approves nothing",
+    row: "A Slack member mapped to an app cannot approve",
     github: { bots: [mona] },
-    answers: [{ by: mona, through: slack }],
-    is: asked,
+    decisions: [{ by: mona, through: slack }],
+    is: awaiting,
     refused: { mona: APPROVER_NOT_A_PERSON },
   }
-- { row: "A member who may only push approves nothing", answers: [{ by: bob, through: slack }], is: asked, refused: { bob: NOT_AN_APPROVER } }
+- { row: "A Slack member with only write access cannot approve", decisions: [{ by: bob, through: slack }], is: awaiting, refused: { bob: NOT_AN_APPROVER } }
 - {
-    row: "The author does not approve in Slack either",
+    row: "The author cannot approve in Slack",
     run: { author: [ada] },
-    answers: [{ by: ada, through: slack }],
-    is: asked,
+    decisions: [{ by: ada, through: slack }],
+    is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
-- { row: "One person in Slack and through AWS is one", production: { required: 2 }, answers: [ada, { by: ada, through: slack }], is: asked, approved: [ada] }
-- { row: "Two people on two surfaces are two", production: { required: 2 }, answers: [ada, { by: mona, through: slack }], is: complete }
+- { row: "One user in Slack and AWS counts once", production: { required: 2 }, decisions: [ada, { by: ada, through: slack }], is: awaiting, approved: [ada] }
+- { row: "Two users in two channels count twice", production: { required: 2 }, decisions: [ada, { by: mona, through: slack }], is: complete }
 - {
-    row: "A member of a team approves in Slack",
+    row: "A team member approves in Slack",
     production: { approvers: [team acme/releases] },
     github: { teams: { acme/releases: [bob] } },
-    answers: [{ by: bob, through: slack }],
+    decisions: [{ by: bob, through: slack }],
     is: complete,
   }

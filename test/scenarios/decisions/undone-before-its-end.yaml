@@ -1,4 +1,4 @@
-name: A run that is not over is not undone, and whoever tries is told to stop it first
+name: Undoing an unfinished run is refused and suggests cancel
 rules: [P4]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

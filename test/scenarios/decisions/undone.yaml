@@ -1,4 +1,4 @@
-name: An undo removes what one run created, and leaves what it adopted or changed, and what other runs made
+name: An undo removes only the resources that the run created
 rules: [I2, P4]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
@@ -12,7 +12,7 @@ steps:
     expect: { status: complete, clerk: [https://one.acme.example/, https://two.acme.example/] }
   - command: undo $run
     as: kim
-    expect: { exit: 0, status: complete, kind: prune, says: Undone what a run created, writes: 1, clerk: [https://one.acme.example/] }
+    expect: { exit: 0, status: complete, kind: prune, says: Undo removed resources, writes: 1, clerk: [https://one.acme.example/] }
   - command: undo $run
     as: kim
-    expect: { exit: 2, code: USAGE, says: it created nothing, writes: 0 }
+    expect: { exit: 2, code: USAGE, says: created nothing to undo, writes: 0 }

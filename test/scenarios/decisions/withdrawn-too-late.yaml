@@ -1,4 +1,4 @@
-name: What was honoured is not taken back any more, and whoever tries is told what stops the run
+name: Withdrawing a consumed approval is refused and suggests cancel
 rules: [P7]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }

@@ -1,4 +1,4 @@
-name: Whoever takes their approval back before anything has come of it leaves the question open, for themselves too
+name: After a withdrawal the request stays pending and the user can decide again
 rules: [P7, I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: What is gone already counts as removed
+name: An already deleted resource counts as removed
 rules: [R0.16]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

@@ -1,4 +1,4 @@
-name: A destroy whose worker dies after a delete goes on, and deletes nothing twice
+name: A destroy resumes after a crash and deletes nothing twice
 rules: [I8, R1.66]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
@@ -6,5 +6,5 @@ plan:
 steps:
   - open: feat
   - close: true
-    fate: { of: provider.fetch, after: 1, line: cb, is: after }
+    fault: { of: provider.fetch, after: 1, line: cb, is: after }
     expect: { kind: destroy, status: complete, neon: [], clerk: [], managed: 0 }

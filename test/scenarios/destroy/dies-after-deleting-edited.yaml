@@ -1,9 +1,9 @@
-name: A destroy names what it deleted although edited, also when its worker died on the way
+name: A destroy reports deleted drifted resources even after a crash
 rules: [R0.17, R0.18]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, TWO: ours } }]
 steps:
   - open: feat
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by-hand } }, { vercel.set: { key: TWO, branch: feat, value: by-hand } }]
   - close: true
-    fate: { of: provider.fetch, line: env, after: 3, is: after }
+    fault: { of: provider.fetch, line: env, after: 3, is: after }
     expect: { status: complete, vercel: {}, warnings: [{ says: [MODE, TWO] }] }

@@ -1,4 +1,4 @@
-name: A destroy names every first value it gave back, also when its worker died on the way
+name: A destroy reports every restored original value even after a crash
 rules: [R1.69]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, TWO: ours } }]
 steps:
@@ -6,5 +6,5 @@ steps:
   - open: feat
   - command: adopt env
   - close: true
-    fate: { of: provider.fetch, line: env, after: 3, is: after }
+    fault: { of: provider.fetch, line: env, after: 3, is: after }
     expect: { status: complete, vercel: { MODE@preview/feat: theirs, TWO@preview/feat: theirs2 }, kept: ["*", "*"] }

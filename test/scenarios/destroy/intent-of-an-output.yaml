@@ -8,8 +8,8 @@ steps:
     expect: { status: partial }
   - deployment: READY
     chaos: [{ provider: clerk, on: POST /redirect_urls, drop: true }, { provider: clerk, on: "GET /redirect_urls", skip: 2, times: 999, fail: { status: 500 } }]
-    except: { books: an intent is what this is about, replay: the settle would look again, untouched: it stands behind an intent of ours }
+    except: { leftovers: the open intent is under test, replay: finalizing would repeat the lookup, untouched: our intent covers the resource }
     expect: { status: failed, ledger: { cb: ["~intent"] } }
   - close: true
-    except: { untouched: it stood behind an intent of ours }
+    except: { untouched: our intent covered the resource }
     expect: { kind: destroy, status: complete, clerk: [] }

@@ -8,8 +8,8 @@ steps:
     chaos:
       - { provider: clerk, on: POST /redirect_urls, drop: true }
       - { provider: clerk, on: "GET /redirect_urls", skip: 2, times: 999, fail: { status: 500 } }
-    except: { books: an intent is what this is about, replay: the settle would look again }
+    except: { leftovers: the open intent is under test, replay: finalizing would repeat the lookup }
     expect: { status: failed, codes: [INTENT_UNRESOLVED] }
   - close: true
-    except: { untouched: the redirect stands behind an intent of ours }
+    except: { untouched: the redirect is covered by our intent }
     expect: { kind: destroy, status: complete, clerk: [], neon: [] }

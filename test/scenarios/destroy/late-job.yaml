@@ -1,4 +1,4 @@
-name: A late job of the last commit makes nothing again after a destroy
+name: A late job from the last commit recreates nothing after a destroy
 rules: [R1.45, I8, I10]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

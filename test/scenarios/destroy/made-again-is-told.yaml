@@ -1,4 +1,4 @@
-name: What was made again outside is not said to be removed, nor to have been there before
+name: An externally recreated resource is reported as neither removed nor pre-existing
 rules: [R0.20]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }]
 steps:
@@ -7,5 +7,5 @@ steps:
   - close: true
     expect:
       status: complete
-      kept: ["~made again outside"]
-      comment: ["Nothing removed, 1 resource left alone", "**Left alone**", "made again outside", "| forgotten |", "!was there before", "!removed |"]
+      kept: ["~recreated outside"]
+      comment: ["Nothing removed, 1 resource kept", "**Kept**", "recreated outside", "| forgotten |", "!existed before", "!removed |"]

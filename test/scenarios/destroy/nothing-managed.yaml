@@ -1,4 +1,4 @@
-name: Closing a pull request that manages nothing asks no provider
+name: Closing a pull request without resources calls no provider
 rules: [R1.66]
 plan: none
 steps:

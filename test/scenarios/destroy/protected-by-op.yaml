@@ -1,4 +1,4 @@
-name: What an approved run made in a protected environment goes with its pull request only when somebody approves that, too
+name: Closing a pull request needs approval to remove its resources in a protected environment
 rules: [R1.26, R1.68, I7]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
@@ -15,7 +15,7 @@ steps:
       writes: 0
       vercel: { APP_MODE@production: live }
       check: action_required
-      comment: ["Asks for an approval", "delete"]
+      comment: ["Approval required", "delete"]
   - command: approve $digest
     as: robin
     expect: { exit: 0, kind: destroy, status: complete, lines: { env: destroyed }, vercel: {}, managed: 0 }

@@ -1,4 +1,4 @@
-name: A resource that was made again outside is not ours to delete, and is named
+name: An externally recreated resource is kept and reported
 rules: [R0.20]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

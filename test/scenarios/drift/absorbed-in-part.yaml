@@ -1,4 +1,4 @@
-name: Of several edits each is named with all three ways on; what can be absorbed is, and what cannot, or would give up a change of the plan, stays and is said
+name: Absorb takes the values it can and reports those that are unsupported or would discard a plan change
 rules: [R0.4, R0.9, R2.16]
 policy:
   version: 1
@@ -22,11 +22,11 @@ steps:
         env:
           code: DRIFT_CHANGED
           says:
-            - "3 resources were edited outside"
+            - "3 resources were changed outside"
             - "`values.MODE`"
             - "`values.COLOUR`"
             - "`values.HIDDEN`"
-            - "and the plan has changed there, too"
+            - "and the plan file has changed it too"
             - "`lockkeeper reconcile env"
             - "`lockkeeper absorb env"
             - "`lockkeeper accept env"
@@ -37,13 +37,13 @@ steps:
       exit: 0
       says:
         - '"one" → "by-hand"'
-        - 'Left as it is: the plan has changed values.COLOUR of Vercel variable COLOUR (preview, branch feat) to "green"'
+        - 'the plan file changes values.COLOUR of Vercel variable COLOUR (preview, branch feat) to "green"'
         - "`lockkeeper reconcile env --pr 1`"
-        - "what values.HIDDEN of Vercel variable HIDDEN (preview, branch feat) holds now may not be shown"
+        - "the live value of values.HIDDEN of Vercel variable HIDDEN (preview, branch feat) is hidden"
         - '!"green" →'
         - "!not-for-the-page"
       writes: 0
   - push: true
-    expect: { status: failed, lines: { env: { code: DRIFT_CHANGED, says: ["2 resources were edited outside", "!values.MODE"] } } }
+    expect: { status: failed, lines: { env: { code: DRIFT_CHANGED, says: ["2 resources were changed outside", "!values.MODE"] } } }
   - command: absorb env
-    expect: { exit: 1, code: CANNOT_ABSORB, says: ["would be given up", "lockkeeper reconcile env", "!not-for-the-page"], writes: 0 }
+    expect: { exit: 1, code: CANNOT_ABSORB, says: ["would discard that unapplied change", "lockkeeper reconcile env", "!not-for-the-page"], writes: 0 }

@@ -1,4 +1,4 @@
-name: What the file does not say itself, or may not show, is not absorbed, and the answer says what to do in its place
+name: Absorb refuses non-literal and hidden values and suggests an alternative
 rules: [R0.4, I1]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview, TOKEN: { secret: env://STRIPE_KEY } } }
@@ -11,4 +11,4 @@ steps:
     expect: { exit: 1, code: CANNOT_ABSORB, says: ["STRIPE_KEY", "lockkeeper reconcile env"], writes: 0 }
   - edit: [{ vercel.delete: { key: MODE, branch: feat } }]
   - command: absorb env
-    expect: { exit: 1, code: CANNOT_ABSORB, says: ["STRIPE_KEY", "is gone"], writes: 0 }
+    expect: { exit: 1, code: CANNOT_ABSORB, says: ["STRIPE_KEY", "was deleted"], writes: 0 }

@@ -1,4 +1,4 @@
-name: What somebody edited outside is made the plan, in the one value of the file that it stands for, where policy lets people see it; and nothing has drifted any more
+name: Absorb writes a visible live value into the plan file and resolves the drift
 rules: [R0.7, R0.12, I1, I3]
 policy:
   version: 1
@@ -22,9 +22,9 @@ steps:
     expect: { status: complete, lines: { env: unchanged }, drift: [], vercel: { MODE@preview/feat: by-hand }, writes: 0 }
   - edit: [{ vercel.set: { key: OTHER, branch: feat, value: not-for-the-page } }]
   - command: absorb env
-    expect: { exit: 1, code: CANNOT_ABSORB, says: ["may not be shown", "vercel.env#values.OTHER", "!not-for-the-page"], writes: 0 }
+    expect: { exit: 1, code: CANNOT_ABSORB, says: ["is hidden", "vercel.env#values.OTHER", "!not-for-the-page"], writes: 0 }
   - edit:
       - vercel.set: { key: OTHER, branch: feat, value: one }
       - vercel.set: { key: MODE, branch: feat, value: "postgres://kim:what-somebody-pasted@db.acme.example/shop" }
   - command: absorb env
-    expect: { exit: 1, code: CANNOT_ABSORB, says: ["may not be shown", "!what-somebody-pasted"], writes: 0 }
+    expect: { exit: 1, code: CANNOT_ABSORB, says: ["is hidden", "!what-somebody-pasted"], writes: 0 }

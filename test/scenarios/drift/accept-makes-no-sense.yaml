@@ -1,4 +1,4 @@
-name: An acceptance of no line, that is past, or through nobody is refused, and says what to type
+name: Accept is refused for an unknown line, a past date or an unmapped caller
 rules: [R1.110]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
@@ -6,7 +6,7 @@ steps:
   - command: accept nothing --until 3d --reason x
     expect: { exit: 2, code: USAGE, says: ["`env`"] }
   - command: accept env --until 2020-01-01 --reason x
-    expect: { exit: 2, code: USAGE, says: [is past] }
+    expect: { exit: 2, code: USAGE, says: [is in the past] }
   - command: accept env --until 91d --reason x
     expect: { exit: 2, code: USAGE, says: [90 days] }
   - command: accept env --until 3d

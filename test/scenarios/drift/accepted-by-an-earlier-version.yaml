@@ -1,4 +1,4 @@
-name: An acceptance that an earlier version wrote down, bound to no edit, leaves nothing
+name: An unbound acceptance from an older version covers no drift
 rules: [R0.4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:

@@ -1,4 +1,4 @@
-name: What is accepted in a protected environment takes an approver, and stands in the plan that is approved
+name: In a protected environment, accepting drift requires an approver and appears in the approved plan
 rules: [R1.26]
 plan: [{ id: env, adapter: vercel, op: env, values: { MODE: production } }, { id: callback, adapter: clerk, op: redirect_allow, url: https://acme.example/one }]
 steps:

@@ -1,4 +1,4 @@
-name: An acceptance of a line that nobody edited is refused, and hides no later edit, nor one that was shown before
+name: Accepting a line without drift is refused and covers no earlier or later drift
 rules: [R0.4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:

@@ -1,4 +1,4 @@
-name: An acceptance is of the edit that was shown; another one, and one more, is refused and shown first
+name: An acceptance covers only the reported drift
 rules: [R0.4, R0.9]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours, MORE: ours } }]
 steps:
@@ -8,9 +8,9 @@ steps:
     expect: { status: failed, lines: { env: { code: DRIFT_CHANGED } } }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: again } }]
   - command: accept env --until 5d --reason why
-    expect: { exit: 1, lines: { env: { code: DRIFT_CHANGED, says: [not what kim was shown] } }, writes: 0 }
+    expect: { exit: 1, lines: { env: { code: DRIFT_CHANGED, says: [differs from the drift that kim accepted] } }, writes: 0 }
   - command: accept env --until 5d --reason why
-    expect: { exit: 0, status: complete, lines: { env: { status: unchanged, notes: { accepted: "~left as it is until" } } } }
+    expect: { exit: 0, status: complete, lines: { env: { status: unchanged, notes: { accepted: "~left unchanged until" } } } }
   - push: true
     expect: { status: complete, lines: { env: unchanged } }
   - edit: [{ vercel.set: { key: MORE, branch: feat, value: by-hand } }]

@@ -1,4 +1,4 @@
-name: A line that was put back is not accepted any more, though the same edit is made again
+name: Reconciling ends an acceptance, even if the same drift returns
 rules: [R0.11]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:

@@ -1,4 +1,4 @@
-name: An accepted edit is left until a date, told everywhere, and everything else releases; after the date it is refused again
+name: Accepted drift is reported without blocking releases until the acceptance expires
 rules: [R0.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }
@@ -10,10 +10,10 @@ steps:
     expect:
       exit: 0
       status: complete
-      lines: { env: { status: unchanged, notes: { accepted: "~left as it is until" } }, callback: unchanged }
-      drift: [{ kind: changed, line: env, says: ["left as it is until", "kim", "the vendor measures until tonight"] }]
-      comment: ["left as it is until", "the vendor measures until tonight"]
-      says: ["left as it is until", "the vendor measures until tonight"]
+      lines: { env: { status: unchanged, notes: { accepted: "~left unchanged until" } }, callback: unchanged }
+      drift: [{ kind: changed, line: env, says: ["Accepted by kim until", "kim", "the vendor measures until tonight"] }]
+      comment: ["left unchanged until", "the vendor measures until tonight"]
+      says: ["left unchanged until", "the vendor measures until tonight"]
       vercel: { MODE@preview/feat: by-hand }
       writes: 0
   - push: true
@@ -22,7 +22,7 @@ steps:
       - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/two, depends_on: [env] }
     expect: { status: complete, lines: { env: unchanged, callback: applied }, vercel: { MODE@preview/feat: by-hand } }
   - command: plan
-    expect: { exit: 0, lines: { env: { status: unchanged, notes: { accepted: "~this is not written either" } } } }
+    expect: { exit: 0, lines: { env: { status: unchanged, notes: { accepted: "~also not applied until then" } } } }
   - minutes: 125
   - push: true
     expect: { status: failed, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, vercel: { MODE@preview/feat: by-hand } }

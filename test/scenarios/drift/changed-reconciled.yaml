@@ -1,4 +1,4 @@
-name: A person has the plan put back in one line, and an edit of another line stays refused
+name: Reconciling one line does not reconcile another
 rules: [R0.10, R0.11, R0.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }

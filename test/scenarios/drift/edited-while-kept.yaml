@@ -1,4 +1,4 @@
-name: What a line made, keeps and then names again is refused where it was edited meanwhile
+name: A value that drifted while kept blocks the line when it is managed again
 rules: [R0.4, R0.23]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:

@@ -1,4 +1,4 @@
-name: A resource that policy lets go is not made again, and a rule about a path of it says nothing of that
+name: A deleted resource is not recreated if fully ignored, but a path rule does not cover deletion
 rules: [R2.2]
 policy:
   version: 1

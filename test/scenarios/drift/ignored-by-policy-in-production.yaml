@@ -1,4 +1,4 @@
-name: What policy lets differ stands in the plan that production is asked about, as not looked at, and no edit of it makes that plan stale
+name: Ignored drift is listed in the approval request and never makes the plan stale
 rules: [R2.2, R4.14]
 policy:
   version: 1
@@ -19,7 +19,7 @@ steps:
     plan: [{ id: env, adapter: vercel, op: env, values: { MODE: one } }, { id: callback, adapter: clerk, op: redirect_allow, url: https://acme.example/two }]
     expect: { status: awaiting, lines: { env: { status: unchanged, notes: { ignored: "~marketing changes it" } }, callback: create }, writes: 0 }
   - command: show $digest
-    expect: { exit: 0, says: ["Not looked at: env:production:*:MODE#values.MODE", "marketing changes it"] }
+    expect: { exit: 0, says: ["Ignored: env:production:*:MODE#values.MODE", "marketing changes it"] }
   - edit: [{ vercel.set: { key: MODE, target: production, value: once more } }]
   - command: approve $digest
     as: robin

@@ -1,4 +1,4 @@
-name: What policy lets differ is left by every push, which says so; another line is applied beside it
+name: Every push keeps and reports ignored drift while applying other lines
 rules: [R2.2]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What policy lets differ is asked about as before where the plan itself wants another value
+name: Ignore rules do not apply when the plan itself changes the value
 rules: [R2.2]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What another tool printed becomes records; what is no read of anything live is refused with its place and nothing of its content
+name: Another tool's output becomes drift records, and invalid input is refused without being quoted
 rules: [R2.11, R2.13, R2.14, R2.15, R3.17, R3.19, R3.28, I4]
 host: machine
 plan: []
@@ -13,7 +13,7 @@ steps:
     expect: { exit: 1, code: DRIFT_FOUND, writes: 0, requests: 0, says: ['"engine": "tofu"', "edited-by-hand", "!CANARY", "!first"] }
   - command: drift ingest pulumi/refresh-drift.ndjson --member web --stream
     expect: { exit: 0, writes: 0, requests: 0, says: ['"engine":"pulumi"', '"status":"missing"', "!edited-by-hand"] }
-  # The single document hides which of three it was: nobody is called in sync for it.
+  # The document cannot distinguish three possible states, so nothing is reported as in sync.
   - command: drift ingest pulumi/refresh-drift.json --member web --text
     expect: { exit: 0, writes: 0, requests: 0, says: ["2 in sync, 1 missing, 3 not observed"] }
   - command: drift ingest pulumi/preview-over-drift.json --member web

@@ -1,4 +1,4 @@
-name: What one line wants is unmanaged to no other that looks at its place, and what nobody wants is told of once
+name: Lines sharing a location do not report each other's resources, and report unmanaged ones once
 rules: [R0.1, R0.2, R0.24]
 world:
   - vercel.add: { key: WANTED, branch: feat, value: theirs }

@@ -1,4 +1,4 @@
-name: What was deleted outside is created again, and named
+name: An externally deleted resource is recreated and reported
 rules: [R0.5]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

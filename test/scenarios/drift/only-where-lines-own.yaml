@@ -1,4 +1,4 @@
-name: Drift is looked for only at the providers of the plan's lines, and nothing else is asked
+name: Drift detection calls only the providers that the plan uses
 rules: [R0.13, R0.14]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

@@ -1,4 +1,4 @@
-name: A line taken out of the plan leaves its resource alone, the plan says so, and destroy takes it
+name: Removing a line leaves a reported orphan, which a destroy deletes
 rules: [R0.6, R0.21, R1.61]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

@@ -1,4 +1,4 @@
-name: A plan shows what reconciling would put back, and writes nothing
+name: A plan previews a reconcile without writing
 rules: [R0.11, R1.41, I4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
 steps:
@@ -8,7 +8,7 @@ steps:
     expect:
       {
         exit: 0,
-        lines: { env: { status: update, notes: { reconciles: "~would be put back" } } },
+        lines: { env: { status: update, notes: { reconciles: "~would be overwritten" } } },
         drift: [{ kind: changed }],
         writes: 0,
         vercel: { MODE@preview/feat: by-hand },

@@ -1,4 +1,4 @@
-name: Whoever asks reads the default branch's lines as records, live or as recorded, and nothing is written
+name: A drift read returns live or recorded state for the default branch without writing
 rules: [R2.3, R3.1, R3.9, R3.19, R3.27, I4]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: one, OTHER: two } }

@@ -1,4 +1,4 @@
-name: On a machine the plan file and the scope at hand are read; what was never made is pending, and what lies in its place is unclaimed
+name: A local drift read uses the current plan and scope, and reports pending and unclaimed resources
 rules: [R3.8, R3.19, R3.25, I4]
 host: machine
 plan:

@@ -1,4 +1,4 @@
-name: A line that waits for what another one gives says which output that is, and is neither in sync nor a step for a person
+name: A drift read names the output that a line is waiting for
 rules: [R3.5, R2.10, I4]
 policy: { version: 1, events: { push: [preview] } }
 plan:

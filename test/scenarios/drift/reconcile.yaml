@@ -11,6 +11,6 @@ steps:
         exit: 0,
         status: complete,
         lines: { env: { status: applied } },
-        drift: [{ kind: changed, says: "what the plan says is put back" }],
+        drift: [{ kind: changed, says: "restores the planned state" }],
         vercel: { APP_MODE@preview/feat: one },
       }

@@ -1,4 +1,4 @@
-name: Put back by a comment, the line says that it was reconciled, and destroy removes it as what it is, ours
+name: A line reconciled by comment says so, and a destroy still deletes its resource
 rules: [R0.11]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:

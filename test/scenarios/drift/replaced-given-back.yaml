@@ -1,4 +1,4 @@
-name: What was deleted and made again is another one of the same name, refused; reconciled it is adopted, and destroy gives back what was found
+name: A replaced resource blocks its line, is adopted by reconcile and is restored by destroy
 rules: [R0.12, R1.78]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:

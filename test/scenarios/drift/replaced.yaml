@@ -1,4 +1,4 @@
-name: A resource deleted and made again outside is drift that says replaced
+name: An externally recreated resource is reported as replaced
 rules: [R0.4, R1.78]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }

@@ -1,4 +1,4 @@
-name: An accepted edit is no drift until its date, and news after it
+name: Accepted drift is reported as new only after the acceptance expires
 rules: [R0.22]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A push reads again what is known to have drifted and what could not be looked at, and nothing else
+name: A push rescans only drifted and failed lines
 rules: [R2.4, R2.6]
 policy:
   version: 1
@@ -26,7 +26,7 @@ steps:
   - edit: [{ vercel.delete: { key: MODE, branch: feat } }]
   - tick: 60
     expect: { findings: { by: schedule, env: { news: 1 }, callback: {} } }
-  # What drift keeps a run from is looked at whole when it has ended; here none begins.
+  # A run blocked by drift triggers a full scan when it ends. Here no run starts.
   - policy:
       version: 1
       events: { push: [] }

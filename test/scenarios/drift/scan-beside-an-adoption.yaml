@@ -1,4 +1,4 @@
-name: What a line would be refused for while a run is at work counts for nothing either, and nobody can give their word about it
+name: A conflict seen by a scan during a run is discarded and cannot back an override
 rules: [R2.8]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What a scan reads while a run holds the lease counts for nothing, and what was found before stands
+name: A scan discards reads made while a run holds the lease and keeps earlier findings
 rules: [R2.7, R2.8, R2.32, I4]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A plan file that cannot be read ends the scan with its code, and takes nothing away from what was found
+name: An invalid plan file fails the scan and keeps earlier findings
 rules: [R2.9]
 policy:
   version: 1

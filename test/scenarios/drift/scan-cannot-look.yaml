@@ -1,4 +1,4 @@
-name: A person's step and a request that is sent once cannot be read, and a scan never says that they are as they should be
+name: A scan never reports manual steps or one-time requests as in sync
 rules: [R2.10, R3.9]
 secrets: { CDN_TOKEN: cdn-token-of-the-house }
 policy:

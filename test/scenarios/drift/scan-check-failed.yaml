@@ -1,4 +1,4 @@
-name: A provider that does not answer takes nothing away from what was found, and is said with its code
+name: A provider failure is reported and keeps earlier findings
 rules: [R2.22]
 policy:
   version: 1

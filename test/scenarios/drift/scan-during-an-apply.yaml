@@ -1,4 +1,4 @@
-name: A run that takes its lease, writes and gives it back while a scan reads is not held up, and none of it is taken for drift
+name: An apply during a scan is neither delayed nor reported as drift
 rules: [R2.8, I4, I9]
 policy:
   version: 1
@@ -18,7 +18,7 @@ steps:
             - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: two } }
             - { id: callback, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/one, depends_on: [env] }
           expect: { status: complete, kind: apply, lines: { env: applied } }
-    except: { again: the newest run is no apply }
+    except: { again: the newest run is not an apply }
     expect:
       findings: { env: { looked: busy, drifted: {}, pending: [] }, apply: null, repair: null }
       notices: []

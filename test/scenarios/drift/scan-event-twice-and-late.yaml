@@ -1,4 +1,4 @@
-name: An event of the schedule that comes twice starts nothing more, one that comes too late starts nothing, and the next one does
+name: Duplicate and late schedule events start no scan, but the next event does
 rules: [I10, P6]
 policy:
   version: 1
@@ -13,6 +13,6 @@ steps:
   - tick: { again: true }
     expect: { runs: [], requests: 0 }
   - tick: { minutes: 61, late: 16 }
-    expect: { runs: [], requests: 0, log: came too late }
+    expect: { runs: [], requests: 0, log: arrived too late }
   - tick: 15
     expect: { kind: drift, findings: { by: schedule } }

@@ -1,4 +1,4 @@
-name: A scan finds what was deleted outside, and what stands in the place of what was there
+name: A scan finds deleted and replaced resources
 rules: [R2.14, R2.17]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A scheduled scan finds what was edited outside, tells it once, and is silent until it is another edit or has gone away
+name: A scheduled scan notifies once for each distinct drift
 rules: [R2.1, R2.3, R2.14, R2.15, R2.28, I1, I4, I10]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What policy lets differ is named with its reason and is no drift; of the same line everything else is
+name: A scan reports ignored drift with its reason and still detects other drift on the line
 rules: [R2.2, R3.20]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A scan whose controller dies while it is started costs no more than a delivery, and the next one comes in its time
+name: A crash while starting a scan is retried and does not delay the next scan
 rules: [P1, I11]
 policy:
   version: 1
@@ -10,7 +10,7 @@ steps:
   - main: true
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: by hand } }]
   - tick: 15
-    fate: { of: table.write, after: 1, is: after }
+    fault: { of: table.write, after: 1, is: after }
     expect: { runs: [complete], findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }
   - tick: 60
     expect: { runs: [complete], findings: { env: { news: 0 } }, notices: [] }

@@ -1,4 +1,4 @@
-name: A policy whose rules of drift name a line that the plan does not have has every run say so, the scan that looks at nothing for it too
+name: Every run and scan warns about a drift rule for an unknown line
 rules: [R2.2, R2.5]
 policy:
   version: 1
@@ -25,14 +25,14 @@ steps:
     expect:
       status: complete
       warnings:
-        - { code: POLICY_DOUBTFUL, says: ["`drift.lines` of preview names `evn`", "did you mean `env`"] }
-        - { code: POLICY_DOUBTFUL, says: ["`drift.ignore` of preview names `nope`"] }
+        - { code: POLICY_DOUBTFUL, says: ["`drift.lines` for preview refers to `evn`", "did you mean `env`"] }
+        - { code: POLICY_DOUBTFUL, says: ["`drift.ignore` for preview refers to `nope`"] }
   - tick: 15
     expect: { kind: drift, status: complete, requests: 0, warnings: [POLICY_DOUBTFUL, POLICY_DOUBTFUL], writes: 0 }
   - command: drift --branch main --stack lockkeeper --text
     expect:
       {
         exit: 0,
-        says: ["1 in sync", "`drift.lines` of preview names `evn`", "names the resource `Vercel variable NOPE`", "!names the resource `env:preview"],
+        says: ["1 in sync", "`drift.lines` for preview refers to `evn`", "names the resource `Vercel variable NOPE`", "!names the resource `env:preview"],
         writes: 0,
       }

@@ -1,4 +1,4 @@
-name: Where policy names the lines that are scanned, the others are not looked at, and none of them counts as wanted by nobody
+name: Lines outside drift.lines are neither scanned nor reported as orphans
 rules: [R2.2]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What the plan has pending and what drifted are kept apart, each with a box of its own; a resource that is both goes with what is pending
+name: Pending changes and drift get separate checkboxes, and a resource with both counts as pending
 rules: [R2.16, R2.18, R2.25]
 policy:
   version: 1
@@ -12,7 +12,7 @@ steps:
   - main: true
     plan:
       - { id: env, adapter: vercel, op: env, branch: feat, values: { MODE: other, OTHER: two, BOTH: four } }
-    # Drift keeps the push from beginning: what its run would have read is looked at in its place, and the row knows at once.
+    # Drift blocks the push, so a scan updates the dashboard row instead.
     expect: { kind: drift, status: complete, codes: [DRIFT_CHANGED], findings: { by: person, apply: [env], repair: [env] }, rows: { preview: pending } }
   - tick: 15
     expect:
@@ -24,10 +24,10 @@ steps:
         apply: [env]
         repair: [env]
       rows: { preview: pending }
-      board:
-        - "**Repair** 1 drifted resource, and nothing else"
+      dashboard:
+        - "**Repair** 1 drifted resource only"
         - "**Apply** 2 pending changes"
-        - "2 to update, 1 of it drifted as well, and drifted: 1 edited outside"
+        - "2 to update (1 also drifted); drift: 1 changed"
       writes: 0
   - command: drift --branch main --stack lockkeeper --text
     expect:

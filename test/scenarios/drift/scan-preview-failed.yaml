@@ -1,4 +1,4 @@
-name: A line of which nobody can say what it wants is not looked at, and how often in a row is counted until it can be again
+name: A scan skips a line that cannot be planned and counts consecutive failures
 rules: [R2.9, R2.22]
 policy:
   version: 1

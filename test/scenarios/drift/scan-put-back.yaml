@@ -1,4 +1,4 @@
-name: A run that puts an edit back says itself that nothing drifts any more; the next scan has nothing new
+name: A reconcile clears stored drift, and the next scan finds nothing new
 rules: [R2.4, R2.23]
 policy:
   version: 1

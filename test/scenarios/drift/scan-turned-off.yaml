@@ -1,4 +1,4 @@
-name: A scan that nobody wants any more looks at nothing, and its schedule goes with it
+name: Disabling scans skips the next scan and deletes the schedule
 rules: [R2.1]
 policy:
   version: 1
@@ -12,5 +12,5 @@ steps:
   - tick: 60
     expect: { runs: [], requests: 0, notices: [] }
   - tick: 60
-    except: { again: "the commit of the policy is the tip, and of no run" }
+    except: { again: "the tip is a policy commit without a run" }
     expect: { runs: [], requests: 0, log: "!scans" }

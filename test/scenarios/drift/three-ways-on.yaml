@@ -1,4 +1,4 @@
-name: An edit at the provider is refused with where, since when, who wrote it and the three ways on, on the comment and the check too
+name: A drift refusal gives the location, time, last writer and three resolutions, also in the comment and check
 rules: [R0.4, R0.8, R0.9, R0.23]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:
@@ -16,7 +16,7 @@ steps:
             [
               "values.MODE",
               "since run",
-              "last clean at",
+              "last in sync at",
               "`lockkeeper reconcile env --pr",
               '`lockkeeper accept env --until 7d --reason "why" --pr',
               "edit the line",

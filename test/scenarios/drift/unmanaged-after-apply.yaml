@@ -1,4 +1,4 @@
-name: An apply tells of what nobody manages as a plan does, once for lines that look at one place, and touches none of it
+name: An apply reports each unmanaged resource once and does not change it
 rules: [R0.1, R0.2, R0.24]
 world:
   - clerk.add: { url: https://by-hand.acme.example/ }

@@ -1,4 +1,4 @@
-name: A list that cannot be read after a line was applied fails nothing, and nothing is taken for unmanaged
+name: A listing failure after an apply neither fails the run nor reports unmanaged resources
 rules: [R0.2, R0.13]
 world: [{ neon.create: { name: somebodys } }]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]

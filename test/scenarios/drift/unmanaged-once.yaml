@@ -1,4 +1,4 @@
-name: What another line of the plan wants is no drift, and what no line wants is named once
+name: Another line's resource is not drift, and an unmanaged one is reported once
 rules: [R0.2, R0.13]
 plan:
   - { id: one, adapter: vercel, op: env, branch: "*", values: { ONE: a } }

@@ -1,4 +1,4 @@
-name: A plan lists what nobody manages, apart from the diff, and nothing touches it
+name: A plan lists unmanaged resources separately and leaves them unchanged
 rules: [R0.1, R0.2, R1.39]
 world: [{ clerk.add: { url: https://by-hand.acme.example/ } }]
 plan:

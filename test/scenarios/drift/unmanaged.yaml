@@ -1,4 +1,4 @@
-name: What lies where a line could own something and no scope owns is reported by a plan, never touched; another scope's is not
+name: A plan reports unmanaged resources but not those of another scope
 rules: [R0.2, R0.13, R0.24, R1.39]
 plan: [{ id: env, adapter: vercel, op: env, branch: "*", values: { ONE: a } }]
 steps:

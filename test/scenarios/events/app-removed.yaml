@@ -1,4 +1,4 @@
-name: A repository from which the App was removed is named, to whoever asks by command
+name: A command reports that the App was removed from the repository
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A retry asked for by somebody without write permission starts nothing
+name: A retry comment without write access starts nothing
 rules: [R1.57]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

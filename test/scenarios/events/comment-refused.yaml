@@ -1,4 +1,4 @@
-name: A comment that GitHub does not take costs an entry in the log, and never the run
+name: A comment rejected by GitHub is logged and does not fail the run
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

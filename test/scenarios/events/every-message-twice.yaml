@@ -1,4 +1,4 @@
-name: Every message delivered twice, and newest first, makes one of each resource
+name: Duplicate messages in reverse order create each resource once
 rules: [I10]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

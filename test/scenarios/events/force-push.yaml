@@ -1,4 +1,4 @@
-name: A head that was put elsewhere by force is what the pull request is now
+name: A force push applies the new head
 rules: [R1.47, P6]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }

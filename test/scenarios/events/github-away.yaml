@@ -1,4 +1,4 @@
-name: A GitHub that answers nonsense is asked again, and then the run says so
+name: Invalid GitHub responses are retried and then reported
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

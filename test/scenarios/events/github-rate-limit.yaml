@@ -1,4 +1,4 @@
-name: A GitHub that asks for a pause is asked again after it, and no function waits
+name: A GitHub rate limit delays the retry without blocking a function
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: Events judge the world, not themselves, so that a late opened applies nothing of a closed pull request
+name: A late opened event applies nothing for a closed pull request
 rules: [P6]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

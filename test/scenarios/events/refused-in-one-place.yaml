@@ -1,4 +1,4 @@
-name: A comment that one plan takes and another refuses is answered with the refusal, and where it was
+name: A comment accepted by one plan and refused by another gets a reply naming the refusal
 rules: [R1.77]
 policy:
   version: 1
@@ -15,5 +15,5 @@ steps:
   - comment: /lockkeeper adopt env
     as: kim
     expect:
-      log: a person ruled on a line
-      comment: [kim asked for `adopt env`, "live.plan.yaml` in `preview`", NOT_AN_APPROVER]
+      log: override recorded
+      comment: [kim’s `adopt env` was not accepted, "live.plan.yaml` in `preview`", NOT_AN_APPROVER]

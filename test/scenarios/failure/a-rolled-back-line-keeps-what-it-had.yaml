@@ -1,4 +1,4 @@
-name: A line that was rolled back still wants what an earlier run made of it, so that nothing of it becomes an orphan
+name: A rolled-back line does not orphan resources from earlier runs
 rules: [R0.21, R1.61, R1.82]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }

@@ -1,4 +1,4 @@
-name: A rollback names what it leaves because somebody made it again meanwhile
+name: A rollback keeps and reports an externally recreated resource
 rules: [R0.20, R1.82]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
@@ -14,5 +14,5 @@ steps:
       managed: 0
       clerk: [https://feat.acme.example/]
       lines: { cb: { status: rolled_back }, env: { code: ADOPT_REQUIRED } }
-      kept: ["~made again outside"]
-      comment: [1 resource left alone, "**Left alone**", made again outside]
+      kept: ["~recreated outside"]
+      comment: [1 resource kept, "**Kept**", recreated outside]

@@ -1,4 +1,4 @@
-name: A line that fails has what this run created destroyed, dependents before what they use
+name: A failure deletes the run's new resources, dependents first
 rules: [R1.57, R1.59, I2]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A provider that cannot be asked makes a plan's line an error, and the plan exits 1
+name: A provider failure marks the line as an error, and the plan exits 1
 rules: [R1.36, R1.37, R1.40]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

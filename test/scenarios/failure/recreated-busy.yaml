@@ -1,4 +1,4 @@
-name: A provider that is still busy with the delete is waited for, and then the line is made anew
+name: A recreate waits for the provider to finish deleting
 rules: [R1.81]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

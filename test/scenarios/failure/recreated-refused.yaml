@@ -1,4 +1,4 @@
-name: A line that was deleted and could not be made anew says what is gone, and the next apply makes it
+name: A failed recreate reports what was deleted, and the next apply creates it
 rules: [R1.81, I2]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
@@ -12,8 +12,8 @@ steps:
       status: failed
       neon: []
       managed: 0
-      lines: { db: { status: failed, notes: { deleted: "~feat, and not made anew; the next `lockkeeper apply` makes it" } } }
-      says: [deleted and not made anew, "deleted: "]
-      comment: [deleted and not made anew]
+      lines: { db: { status: failed, notes: { deleted: "~feat (not recreated); run `lockkeeper apply` to create it" } } }
+      says: [deleted but not recreated, "deleted: "]
+      comment: [deleted but not recreated]
   - command: apply
     expect: { status: complete, neon: [feat], lines: { db: applied } }

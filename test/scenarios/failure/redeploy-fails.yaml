@@ -1,4 +1,4 @@
-name: A redeploy that is refused rolls nothing back, and the next run makes up for it
+name: A refused redeploy rolls nothing back and is retried by the next run
 rules: [P8, R1.49, R1.62]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

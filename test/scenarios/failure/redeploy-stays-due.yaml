@@ -1,4 +1,4 @@
-name: What a failed run wrote over is not deployed by it; the next run of the commit deploys it, though it writes nothing
+name: Updates from a failed run are deployed by the next run, even without new writes
 rules: [P8, R1.57, I2]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }]
 steps:

@@ -1,4 +1,4 @@
-name: An undoing that fails leaves the run failed, with the resource named
+name: A failed rollback fails the run and names the resource
 rules: [R1.60]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: Of two lines that cannot be planned, both are told
+name: Two planning failures are both reported
 rules: [R1.62]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

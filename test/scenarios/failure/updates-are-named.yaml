@@ -1,4 +1,4 @@
-name: An update of a failed run is not undone, and is named
+name: A failed run keeps and reports its updates
 rules: [I2]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }

@@ -1,4 +1,4 @@
-name: Each update that a failed run leaves is named, and what it created is gone
+name: A failed run lists each remaining update and deletes what it created
 rules: [I2, R1.59]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { FIRST: one, SECOND: one, SAME: one } }

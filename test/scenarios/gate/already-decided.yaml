@@ -1,4 +1,4 @@
-name: A person answers a question once
+name: A user decides an approval request once
 rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

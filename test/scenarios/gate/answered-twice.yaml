@@ -1,4 +1,4 @@
-name: A person who approved once and then rejects takes the approval back only while the question is open
+name: A rejection replaces the user's approval only while the request is pending
 rules: [R1.42]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A commit that says another value asks anew at a terminal, with both values
+name: A commit that changes a literal requests approval again, and the CLI shows both values
 rules: [R4.10, R1.111]
 host: machine
 plan:
@@ -13,4 +13,4 @@ steps:
     plan:
       - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: modern } }
   - command: apply --env production
-    expect: { exit: 2, code: ENV_NOT_APPROVED, says: [Otherwise than in plan, '"classic", now "modern"'], writes: 0 }
+    expect: { exit: 2, code: ENV_NOT_APPROVED, says: [Changed since the previous plan, '"classic", now "modern"'], writes: 0 }

@@ -1,4 +1,4 @@
-name: A plan that holds no longer is planned and asked anew in one question, and its approval applies it
+name: A stale plan is replanned with one new approval request
 rules: [I12, I7]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }

@@ -1,4 +1,4 @@
-name: A push to production is planned and asked about, and nothing is written before somebody approves
+name: A push to production writes nothing until it is approved
 rules: [R1.25, R1.42, I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: An edit between the approval and the write stops the line, and the plan made anew is asked about once
+name: Drift between approval and write stops the line and causes one new request
 rules: [I7, I12]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: one } }

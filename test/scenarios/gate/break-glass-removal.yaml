@@ -1,4 +1,4 @@
-name: With GitHub silent a mapped AWS principal lets a removal that was asked about go on, too
+name: Break-glass approval also works for a removal
 rules: [R4.1, I7]
 plan: [{ id: db, adapter: neon, op: branch, name: live }]
 steps:
@@ -15,5 +15,5 @@ steps:
     unheard: true
   - tick: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
-    except: { replay: the webhook that is replayed finds GitHub silent }
+    except: { replay: GitHub is unavailable for the redelivery }
     expect: { status: complete, neon: [], report: { head: unverified }, log: ["the glass was broken"] }

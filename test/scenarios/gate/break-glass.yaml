@@ -1,4 +1,4 @@
-name: With GitHub silent a mapped AWS principal lets a question be applied by what was stored, and receipt, comment and alarm say so
+name: While GitHub is unavailable, a mapped AWS principal can approve, and the receipt, comment and alarm report it
 rules: [R4.1, I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }
@@ -11,7 +11,7 @@ steps:
     unheard: true
   - tick: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
-    except: { replay: the webhook that is replayed finds GitHub silent }
+    except: { replay: GitHub is unavailable for the redelivery }
     expect:
       status: complete
       neon: [production]

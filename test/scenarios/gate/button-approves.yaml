@@ -1,4 +1,4 @@
-name: A button of the check approves what stands beside it, as whoever pressed it
+name: A check button approves the displayed plan as the user who clicked
 rules: [R1.25, R4.1, I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: A button from before a cancelled run was run again answers nothing, though the same plan is asked about on the same check
+name: A cancelled run's button does not decide a new request for the same plan
 rules: [R4.1, I7]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
@@ -14,7 +14,7 @@ steps:
     as: robin
     expect:
       writes: 0
-      check: { conclusion: action_required, says: ["robin’s `approve", QUESTION_UNKNOWN, "is asked about anew"] }
+      check: { conclusion: action_required, says: ["robin’s `approve", QUESTION_UNKNOWN, "has a new request"] }
   - press: { verb: approve, first: true, of: 1 }
     as: robin
     expect: { writes: 0, checks: { lockkeeper / production: [cancelled, action_required] } }

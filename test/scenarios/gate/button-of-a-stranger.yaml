@@ -1,4 +1,4 @@
-name: A button pressed by whoever may not decide approves nothing, and the check tells them why
+name: A non-approver's click approves nothing, and the check explains why
 rules: [R1.25, I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: A button of a commit that a newer one has overtaken approves nothing
+name: A superseded commit's button approves nothing
 rules: [R1.45, I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

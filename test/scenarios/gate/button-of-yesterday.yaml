@@ -1,4 +1,4 @@
-name: A button on a page from before the re-plan answers nothing, and the check says what became of that plan
+name: A button from before a replan decides nothing, and the check explains why
 rules: [R4.1, R4.8, I7, I12]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
@@ -21,7 +21,7 @@ steps:
     expect:
       writes: 0
       clerk: []
-      check: { conclusion: action_required, says: ["alex’s `approve", QUESTION_UNKNOWN, "no longer held, and was planned again as"] }
+      check: { conclusion: action_required, says: ["alex’s `approve", QUESTION_UNKNOWN, "became stale and was planned again as"] }
   - press: approve
     as: robin
     expect: { status: complete, check: success, clerk: [https://one.acme.example/, https://two.acme.example/] }

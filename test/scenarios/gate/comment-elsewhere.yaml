@@ -1,4 +1,4 @@
-name: A digest written on another pull request than its own answers nothing there
+name: A decision comment on a different pull request is refused
 rules: [R1.25, I7]
 world: [{ github.role: { login: robin, role: write } }]
 plan:
@@ -11,4 +11,4 @@ steps:
     plan: none
   - comment: /lockkeeper approve $digest
     as: robin
-    expect: { writes: 0, comment: ["robin’s `", "is asked about on pull request #"] }
+    expect: { writes: 0, comment: ["robin’s `", "is waiting for approval on pull request #"] }

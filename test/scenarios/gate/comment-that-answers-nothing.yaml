@@ -1,4 +1,4 @@
-name: A comment that answers nothing is told why, unless a stranger wrote it
+name: A refused decision comment gets a reply unless its author is an outsider
 rules: [R1.25, R1.57, I7]
 world: [{ github.role: { login: kim, role: write } }, { github.role: { login: lou, role: write } }]
 plan:
@@ -23,7 +23,7 @@ steps:
     expect: { writes: 0, comment: [USAGE, "at least the first 12"] }
   - comment: /lockkeeper reject 000000000000
     as: lou
-    expect: { writes: 0, comment: [QUESTION_UNKNOWN, "Open:"] }
+    expect: { writes: 0, comment: [QUESTION_UNKNOWN, "Waiting for approval:"] }
   - comment: /lockkeeper approve $digest
     as: kim
     expect: { writes: 0, comment: ["kim’s `", NOT_AN_APPROVER] }

@@ -1,4 +1,4 @@
-name: An approval that comes too late is told that the question had run out
+name: A late approval reports that the request expired
 rules: [R1.109, R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: A question that nobody answers in time ends its run, and nothing was applied
+name: An expired approval request ends the run without applying
 rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

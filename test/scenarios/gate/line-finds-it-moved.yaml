@@ -1,4 +1,4 @@
-name: A line that finds other effects than the approved ones writes nothing, and the run is asked about anew
+name: A line whose effects differ from the approved ones writes nothing and needs a new approval
 rules: [I7, I12]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
@@ -14,8 +14,8 @@ steps:
       {
         exit: 2,
         status: awaiting,
-        check: { says: ["Done already, as approved before"] },
-        says: "Done ",
+        check: { says: ["Already applied under an earlier approval"] },
+        says: "Applied  Clerk redirect",
         lines: { two: adopt },
         stops: [{ step: two, cause: drift }],
         vercel: { APP_MODE@production: theirs },

@@ -1,4 +1,4 @@
-name: A literal that changes while the question is open is shown with both values wherever it is asked about, and nothing secret is
+name: A literal that changes during approval is shown with both values in every channel, without secrets
 rules: [R4.10, R4.22, I1, I12]
 policy:
   version: 1
@@ -23,7 +23,7 @@ steps:
       status: awaiting
       writes: 0
       questions: 1
-      comment: [Otherwise than in plan, APP_MODE, '"classic", now "modern"', "!canary"]
+      comment: [Changed since plan, APP_MODE, '"classic", now "modern"', "!canary"]
       check: { conclusion: action_required, says: ['"classic", now "modern"', "!canary"] }
   - command: apply --pr 1 --stack lockkeeper
     as: robin
@@ -32,5 +32,5 @@ steps:
     expect:
       {
         exit: 0,
-        says: ['values.APP_MODE: (none) → "classic"; now (none) → "modern"', "values.STRIPE_KEY: (none) → (secret)", "!canary", It is of another commit],
+        says: ['values.APP_MODE: (none) → "classic"; now (none) → "modern"', "values.STRIPE_KEY: (none) → (secret)", "!canary", The commit differs],
       }

@@ -1,4 +1,4 @@
-name: A digest that names no question is told what is open
+name: An unknown digest lists the pending requests
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
@@ -6,7 +6,7 @@ steps:
   - main: true
   - command: approve 000000000000
     as: robin
-    expect: { exit: 2, code: QUESTION_UNKNOWN, says: open }
+    expect: { exit: 2, code: QUESTION_UNKNOWN, says: Waiting for approval }
   - command: approve zzz
     as: robin
     expect: { exit: 2, code: USAGE }

@@ -1,4 +1,4 @@
-name: A gated plan with nothing to do asks nobody
+name: A plan without changes needs no approval
 rules: [R1.51]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: Whoever pushed does not approve it themselves
+name: The user who pushed cannot approve
 rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

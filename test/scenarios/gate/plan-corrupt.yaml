@@ -1,4 +1,4 @@
-name: A stored plan that is not what its digest says is never applied
+name: A stored plan that does not match its digest is never applied
 rules: [I7, R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

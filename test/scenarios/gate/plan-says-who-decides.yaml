@@ -1,4 +1,4 @@
-name: A plan says which environments decide about what it would write, also where policy alone protects one, and who is at work there
+name: A plan shows which environments require approval and which run is active
 rules: [R1.25, R1.26, R1.111]
 policy:
   version: 1

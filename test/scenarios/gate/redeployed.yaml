@@ -1,4 +1,4 @@
-name: What was approved in production is deployed once, as a part of it
+name: An approved production change includes one redeploy
 rules: [P7, P8]
 plan:
   - { id: one, adapter: vercel, op: env, values: { A: one } }

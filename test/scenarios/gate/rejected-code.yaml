@@ -1,4 +1,4 @@
-name: Whoever approves a plan that somebody has rejected is told so
+name: Approving a rejected plan reports the rejection
 rules: [R1.109, R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: Whoever rejected does not approve the same question afterwards
+name: A user cannot approve a request after rejecting it
 rules: [R1.42]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: A run that asks is not run again
+name: A run awaiting approval cannot be retried
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
@@ -6,4 +6,4 @@ steps:
   - main: true
   - command: retry $run
     as: robin
-    expect: { exit: 2, code: RUN_NOT_OVER, says: waits for an answer }
+    expect: { exit: 2, code: RUN_NOT_OVER, says: is waiting for approval }

@@ -1,4 +1,4 @@
-name: A question says what its plan no longer wants, a line and a resource, before anybody approves that
+name: An approval request lists the lines and resources that the plan drops
 rules: [R0.6, R0.21, I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }
@@ -14,7 +14,7 @@ steps:
     expect:
       status: awaiting
       drift: [{ kind: orphan, line: old, key: "~old.acme" }, { kind: orphan, line: cb, key: "~one.acme" }]
-      check: { title: "create 1", says: ["No line wants Clerk redirect https", "lockkeeper prune old"] }
+      check: { title: "1 to create", says: ["kept until pruned: `Clerk redirect https", "lockkeeper prune old"] }
       writes: 0
   - command: prune old --env production --branch main
     expect: { code: USAGE, problem: { says: "old" } }

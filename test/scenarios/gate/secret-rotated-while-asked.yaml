@@ -1,4 +1,4 @@
-name: A secret that is rotated while the question is open is a moved value, found by its line, asked about anew and shown nowhere
+name: A secret rotated during approval needs a new approval and is never shown
 rules: [R4.10, R4.13, R1.32, I1, I7, I12]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

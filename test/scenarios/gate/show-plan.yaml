@@ -1,4 +1,4 @@
-name: A plan is shown by its digest, with what an approval binds, what is not looked at, and values where they may be seen
+name: A plan shown by digest lists its bound effects, exclusions and visible values
 rules: [R4.2, R4.22, I1]
 world: [{ vercel.add: { key: MENU, target: production, value: long } }]
 plan:
@@ -15,17 +15,17 @@ steps:
       says:
         - 'values.APP_MODE: (none) → "classic"'
         - "values.STRIPE_KEY: (none) → (secret)"
-        - "Not looked at: values.MENU"
-        - "read, and not written"
-        - "waits for env.preview_url"
-        - question 1
+        - "Ignored: values.MENU"
+        - "read only"
+        - "waiting for env.preview_url"
+        - Approval request 1
         - "!canary"
   - command: show 0123456789ab
     expect: { exit: 2, code: NOT_FOUND }
   - command: show main
     expect: { exit: 2, code: USAGE, says: at least the first 12 }
   - command: diff $digest $digest
-    expect: { exit: 0, says: They are the same plan }
+    expect: { exit: 0, says: The plans are identical }
   - object: { under: plans/, set: { environment: elsewhere } }
   - command: show $digest
     expect: { exit: 1, code: PLAN_CORRUPT }

@@ -1,4 +1,4 @@
-name: GitHub is silent when a rechecked plan is to be asked about anew
+name: GitHub is unavailable when a rechecked plan needs a new approval
 rules: [R4.1, R4.20]
 policy:
   version: 1
@@ -32,10 +32,10 @@ steps:
     unheard: true
   - tick: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
-    except: { replay: the webhook that is replayed finds GitHub silent }
+    except: { replay: GitHub is unavailable for the redelivery }
   - tick: 15
     chaos: [{ provider: github, on: ["GET /**", "POST /**", "PATCH /**"], times: 1000, fail: { status: 502 } }]
-    except: { replay: the webhook that is replayed finds GitHub silent }
+    except: { replay: GitHub is unavailable for the redelivery }
     expect: { writes: 0 }
   - tick: 15
     expect: { status: awaiting, questions: 2, writes: 0 }

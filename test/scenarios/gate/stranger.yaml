@@ -1,4 +1,4 @@
-name: A principal that policy maps to nobody decides nothing, and is told the lines that map it
+name: An unmapped principal cannot decide and is shown how to add the mapping
 rules: [I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: A team decides by who is in it at that moment
+name: Team approval uses current membership
 rules: [R4.1, I7]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: Where two must approve, one is shown as 1 of 2 and applies nothing; the second is another person
+name: With two approvals required, the first shows 1 of 2 and the second must come from another user
 rules: [R4.1, I7]
 policy:
   version: 1

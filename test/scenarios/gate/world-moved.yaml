@@ -1,4 +1,4 @@
-name: A plan whose world moved after the approval is not applied, and the stop is recorded
+name: A plan is not applied if live state changed after approval, and the stop is recorded
 rules: [I12, R1.42]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: one } }

@@ -1,4 +1,4 @@
-name: A create whose answer is lost is not sent again; what it made is found by its name, recognised and removed
+name: After a lost create response, the object is found by name and removed without resending
 rules: [R1.52, R1.58, R1.59]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A field that is edited outside is refused, put back when a person says so, and what the plan does not say is never looked at
+name: A drifted field blocks the line until reconciled, and undeclared fields are ignored
 rules: [R0.4, R0.8, R0.11]
 policy:
   version: 1

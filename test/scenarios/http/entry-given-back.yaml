@@ -1,4 +1,4 @@
-name: An entry of a map that a person let a line take over has its first value back
+name: An adopted map entry is restored to its original value
 rules: [R1.69]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A create that is refused because somebody made the object in between takes nothing over
+name: A create that loses a race adopts nothing
 rules: [R1.77]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What is there and differs is nobody's to overwrite; it is adopted only as it is wanted, or when a person says so
+name: An existing object is adopted only if it matches the plan or has an override
 rules: [R1.77, R1.86]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A field that the plan says from now on is an update, and no edit of anybody; an edit of another one is one all the same
+name: A newly declared field is an update, and drift in other fields is still detected
 rules: [R0.4, R0.7]
 policy:
   version: 1

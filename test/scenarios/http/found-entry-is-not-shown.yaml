@@ -1,4 +1,4 @@
-name: What an entry of a map held is shown nowhere before it is taken over, and given back afterwards
+name: A map entry's original value is hidden before adoption and restored afterwards
 rules: [R1.106, R1.69, I1]
 policy:
   version: 1

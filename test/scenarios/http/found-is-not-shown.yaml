@@ -1,4 +1,4 @@
-name: What an object of any API held is shown nowhere before it is taken over
+name: An HTTP object's values are hidden before adoption
 rules: [R1.106, I1]
 policy:
   version: 1

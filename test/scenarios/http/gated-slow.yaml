@@ -1,4 +1,4 @@
-name: What people approved is made once and waited for, though every look finds it half-made; nobody is asked again
+name: A slow approved create runs once and needs no second approval
 rules: [R1.25, R1.53, P7]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A status that the line names says that the object is gone, also to a destroy that has no plan
+name: A configured status means the object is gone, also in a destroy without a plan
 rules: [R0.5, R1.68]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A host that policy lists no more gets nothing new, and its resources are still removed from where they were made
+name: A host removed from the policy gets no new resources, but existing ones can be deleted
 rules: [R1.68]
 policy:
   version: 1

@@ -27,4 +27,4 @@ plan:
       item: "https://${ctx.scope}.example"
 steps:
   - open: feat
-    expect: { status: failed, problem: { code: POLICY_DENIED, says: whatever the policy says }, requests: 0 }
+    expect: { status: failed, problem: { code: POLICY_DENIED, says: no policy can allow it }, requests: 0 }

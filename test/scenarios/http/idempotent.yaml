@@ -1,4 +1,4 @@
-name: With an idempotency key a create whose answer is lost is sent again, and made once
+name: With an idempotency key, a create is resent after a lost response and takes effect once
 rules: [R1.52]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: An object that a line keeps stays when everything else goes
+name: A kept object survives a destroy
 rules: [R1.69]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: One item is added to a list that others write, all others stay in their order, and it alone goes again
+name: Adding and removing a list item preserves the other items and their order
 rules: [R0.2, R1.54, R1.80]
 policy:
   version: 1

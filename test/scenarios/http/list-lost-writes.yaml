@@ -1,4 +1,4 @@
-name: A list that does not keep the item is given up after three writes
+name: A list that drops the item fails after three writes
 rules: [R1.57]
 policy:
   version: 1
@@ -23,4 +23,4 @@ plan:
       item: https://pr.example
 steps:
   - open: feat
-    expect: { status: failed, lines: { origin: { code: PROVIDER_CONFLICT, says: 3 times } }, writes: 3 }
+    expect: { status: failed, lines: { origin: { code: PROVIDER_CONFLICT, says: 3 attempts } }, writes: 3 }

@@ -1,4 +1,4 @@
-name: One entry of a map is written as a merge patch, its value seen nowhere, and taken out again
+name: A map entry is written by merge patch, never shown, and removed again
 rules: [R1.106, R1.107]
 policy:
   version: 1

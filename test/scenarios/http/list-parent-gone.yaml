@@ -1,4 +1,4 @@
-name: An item of an object that is gone is gone with it
+name: A list item counts as removed when its parent is deleted
 rules: [R1.66]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: Two pull requests that add to one list at the same time lose nothing of each other
+name: Concurrent pull requests do not lose each other's list items
 rules: [R1.84, R1.94, R1.97]
 policy:
   version: 1

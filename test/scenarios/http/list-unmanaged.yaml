@@ -1,4 +1,4 @@
-name: Items of the list that nobody manages are told apart, and left
+name: Unmanaged list items are reported and kept
 rules: [R0.1, R0.2, R0.13]
 policy:
   version: 1

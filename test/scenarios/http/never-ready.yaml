@@ -1,4 +1,4 @@
-name: A new object that says that it failed fails its line, and is removed
+name: A new object in a failed state fails its line and is removed
 rules: [R1.59]
 policy:
   version: 1
@@ -28,5 +28,5 @@ steps:
   - open: feat
     expect:
       status: failed
-      lines: { hook: { code: PROVIDER_INVALID, says: will not be ready } }
+      lines: { hook: { code: PROVIDER_INVALID, says: failed to become ready } }
       rest: {}

@@ -1,4 +1,4 @@
-name: A difference that the line cannot write is a mistake of the plan, and is said before anything is sent
+name: A change that the line cannot update is a plan error, reported before any write
 rules: [R1.37]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A line through a block that says production asks people, whatever the environment of its run
+name: A provider block marked as production requires approval in any environment
 rules: [R1.26]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: Several objects with the name are a mistake, and none of them is written
+name: An ambiguous name is an error, and no object is written
 rules: [R1.37]
 policy:
   version: 1
@@ -28,4 +28,4 @@ world:
   - rest.add: { path: /api.hooks.example/v1/projects/shop/webhooks, body: { name: pr-1 } }
 steps:
   - open: feat
-    expect: { status: failed, lines: { hook: { code: PARAM_INVALID, says: must name one } }, writes: 0 }
+    expect: { status: failed, lines: { hook: { code: PARAM_INVALID, says: to select one } }, writes: 0 }

@@ -1,4 +1,4 @@
-name: A new object is looked at until it is ready; nothing waits in place, and its outputs come when it is
+name: A new object is polled without blocking, and its outputs are available once it is ready
 rules: [R1.53]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: An API without a block is named, with the nearest one there is
+name: An unknown API is reported with the closest name
 rules: [R1.14, R1.76]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A command on a machine that finds the lease held stops with who holds it and until when
+name: A local command stops at a held lease and shows its holder and expiry
 rules: [R1.43, R1.111]
 host: machine
 plan:
@@ -7,7 +7,7 @@ steps:
   - open: feat
     unheard: true
   - held: 10
-    except: { books: somebody else holds the lease, replay: it would wait for the lease }
+    except: { leftovers: somebody else holds the lease, replay: it would wait for the lease }
   - command: apply
     expect: { exit: 3, code: LOCK_HELD, says: [somebody-else, "2026-02-02"], writes: 0 }
   - command: plan

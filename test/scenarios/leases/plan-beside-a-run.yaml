@@ -1,4 +1,4 @@
-name: A plan takes no lease and is told beside a run that is at work
+name: A plan takes no lease and completes while another run is active
 rules: [R1.43, I4]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }]
 steps:

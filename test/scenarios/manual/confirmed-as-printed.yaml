@@ -1,4 +1,4 @@
-name: The confirmation of a step of production works as it is printed
+name: The printed confirm command works for a production step
 rules: [R1.55]
 plan: [{ id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }]
 steps:
@@ -6,4 +6,4 @@ steps:
     as: kim
   - command: approve $digest
     as: robin
-    expect: { exit: 2, says: ["Then: lockkeeper confirm invite --env production --branch main --stack lockkeeper"] }
+    expect: { exit: 2, says: ["When done, run: lockkeeper confirm invite --env production --branch main --stack lockkeeper"] }

@@ -1,4 +1,4 @@
-name: A step confirmed from a terminal lets the run go on at once, and a second word changes nothing
+name: A CLI confirmation resumes the run, and repeating it has no effect
 rules: [R1.55]
 host: machine
 plan:
@@ -9,7 +9,7 @@ steps:
     expect:
       exit: 2
       code: MANUAL_STEP_PENDING
-      says: ["By hand, for line invite: Invite the bot", "Press Invite.", "lockkeeper confirm invite"]
+      says: ["Manual step for line invite: Invite the bot", "Press Invite.", "lockkeeper confirm invite"]
       lines: { db: applied, invite: waiting }
   - command: confirm invite
     expect: { exit: 0, status: complete, lines: { db: unchanged, invite: applied } }

@@ -1,4 +1,4 @@
-name: A comment confirms a step, the run that showed it goes on, and the step stays done
+name: A comment confirms a step, the run resumes, and the step stays done
 rules: [R1.55, I10]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }

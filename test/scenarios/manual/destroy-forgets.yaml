@@ -1,4 +1,4 @@
-name: A destroy forgets a step that says nothing of undoing it
+name: A destroy drops a step without undo instructions
 rules: [R1.71]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }

@@ -1,4 +1,4 @@
-name: A destroy waits until the undoing is confirmed, and what the step stands on stays until then
+name: A destroy keeps a step's dependencies until its undo is confirmed
 rules: [R1.71, R1.55]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
@@ -16,7 +16,7 @@ steps:
         { callback: destroyed, invite: { status: waiting, waitingFor: confirmation, code: MANUAL_STEP_PENDING }, db: { status: waiting, waitingOn: invite } }
       neon: [feat]
       clerk: []
-      comment: ["**Undo** by a person", "Remove the bot."]
+      comment: ["**Manual undo**", "Remove the bot."]
       check: { conclusion: action_required }
   - comment: /lockkeeper confirm invite
     expect: { kind: destroy, status: complete, lines: { invite: destroyed, db: destroyed }, neon: [] }

@@ -1,4 +1,4 @@
-name: A run that failed asks for no word about its step, which the next one shows again
+name: A failed run requests no confirmation, and the next run shows the step again
 rules: [R1.55]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
@@ -10,9 +10,9 @@ steps:
     expect:
       status: failed
       lines: { invite: waiting, callback: failed }
-      comment: [Press Invite., "!lockkeeper confirm invite", the next run shows the step again]
+      comment: [Press Invite., "!lockkeeper confirm invite", Confirm the step in the next run]
   - command: receipt $run
-    expect: { says: ["By hand, for line invite", "!lockkeeper confirm", The next run] }
+    expect: { says: ["Manual step for line invite", "!lockkeeper confirm", in the next run] }
   - command: apply
     expect: { status: partial, says: [lockkeeper confirm invite] }
   - command: runs

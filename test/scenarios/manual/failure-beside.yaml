@@ -1,4 +1,4 @@
-name: A failure rolls back what the run made, and the step stays done
+name: A rollback leaves a confirmed step done
 rules: [R1.55, R1.59]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

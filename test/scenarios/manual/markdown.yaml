@@ -1,4 +1,4 @@
-name: Instructions cannot mention anybody, hide text or pass for Lockkeeper's own marks on the pull request
+name: Instructions cannot mention users, hide text or forge Lockkeeper's markers
 rules: [R1.38, I1]
 plan:
   - id: invite

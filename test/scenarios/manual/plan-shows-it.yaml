@@ -1,4 +1,4 @@
-name: A plan shows what a person has to do, as `todo`, and writes nothing
+name: A plan shows a manual step as `todo` and writes nothing
 rules: [R1.36, R1.38, R1.41, I4]
 host: machine
 plan:
@@ -8,6 +8,6 @@ steps:
   - command: plan
     expect:
       exit: 0
-      says: ["By hand, for line invite: Invite the bot", "Invite the bot as a guest."]
+      says: ["Manual step for line invite: Invite the bot", "Invite the bot as a guest."]
       lines: { invite: todo, db: create }
       writes: 0

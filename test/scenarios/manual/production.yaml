@@ -6,7 +6,7 @@ plan:
 steps:
   - main: true
     as: kim
-    expect: { status: awaiting, lines: { invite: todo, db: create }, check: { conclusion: action_required, title: 1 by hand } }
+    expect: { status: awaiting, lines: { invite: todo, db: create }, check: { conclusion: action_required, title: 1 manual step } }
   - command: approve $digest
     as: robin
     expect: { exit: 2, code: MANUAL_STEP_PENDING, status: partial, lines: { invite: waiting, db: waiting }, neon: [] }

@@ -1,4 +1,4 @@
-name: Nothing of a manual step may be secret, wherever it stands
+name: No field of a manual step may contain a secret
 rules: [R1.55]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: "Use {key}.", vars: { key: { secret: env://STRIPE } } }

@@ -1,4 +1,4 @@
-name: Somebody who may not push confirms nothing
+name: Confirming requires write access
 rules: [R1.55]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite. }
@@ -7,6 +7,6 @@ steps:
     expect: { status: partial }
   - comment: /lockkeeper confirm invite
     as: stranger
-    expect: { log: may not push }
+    expect: { log: has no write access }
   - push: true
     expect: { status: partial, lines: { invite: waiting } }

@@ -1,4 +1,4 @@
-name: Of two steps that are to be undone, each waits for its own word, and nothing runs between
+name: Each of two undo steps needs its own confirmation
 rules: [R1.71, P5]
 plan:
   - { id: invite, adapter: manual, op: step, title: Invite the bot, instructions: Press Invite., undo: Remove the bot. }

@@ -1,4 +1,4 @@
-name: A step that nobody has done waits for a person; the rest is applied, what needs it waits, nothing is rolled back
+name: An unconfirmed step blocks only its dependents and rolls nothing back
 rules: [R1.36, R1.38, R1.55, R1.62]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }
@@ -25,5 +25,5 @@ steps:
         callback: { status: waiting, waitingFor: confirmation, waitingOn: invite }
       neon: [feat]
       clerk: []
-      comment: ["**To do** by a person", "Press Invite", "/lockkeeper confirm invite"]
-      check: { conclusion: action_required, title: wait for confirmation }
+      comment: ["**Manual step**", "Press Invite", "/lockkeeper confirm invite"]
+      check: { conclusion: action_required, title: waiting for confirmation }

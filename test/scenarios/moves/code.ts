@@ -1,4 +1,4 @@
-/** What people do on GitHub, and what GitHub tells of it. */
+/** User actions on GitHub, with their webhooks. */
 import { z } from 'zod';
 import { queueBot } from '../../../infra/simulator/github/merge-queue.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
@@ -16,7 +16,7 @@ const repositoryOf = ({ house }: Stage) => {
 };
 
 export const code = {
-  /** A branch with the plan, and its pull request. */
+  /** Pushes the plan to a new branch and opens a pull request. */
   open: move(z.union([z.string(), z.strictObject({ branch: z.string(), fork: yes.optional(), author: z.string().optional() })]), async (stage, input, step) => {
     const { branch, fork, author } = typeof input === 'string' ? { branch: input, fork: undefined, author: undefined } : input;
     const { control } = stage.house.sim;
@@ -29,7 +29,7 @@ export const code = {
     stage.pulls.set(branch, { number, branch, sha: pushed.sha });
     return tell(stage, step, control.webhook('pull_request.opened', { number, ...sender(step.as) }));
   }),
-  /** A further commit on the pull request. */
+  /** Pushes a commit to the pull request. */
   push: move(yes, async (stage, _input, step) => {
     const { control } = stage.house.sim;
     const pull = pullOf(stage);
@@ -50,7 +50,7 @@ export const code = {
     control.edit('github.reopen', { number });
     return tell(stage, step, control.webhook('pull_request.reopened', { number, ...sender(step.as) }));
   }),
-  /** Squashes the pull request into the default branch: GitHub tells of its end, and of the push. */
+  /** Squash-merges the pull request and sends the closed and push events. */
   merge: move(yes, async (stage, _input, step) => {
     const { control } = stage.house.sim;
     const { number } = pullOf(stage);
@@ -89,24 +89,21 @@ export const code = {
     stage.pulls.set('main', { number: 0, branch: 'main', sha });
     return tell(stage, step, control.webhook('push', { before, ...sender(step.as) }));
   }),
-  /** `lockkeeper.yaml` on the default branch says this from now on; GitHub tells of the push. */
+  /** Replaces `lockkeeper.yaml` on the default branch, without a webhook. */
   policy: move(z.union([z.string(), z.record(z.string(), z.unknown())]), async (stage, input, step) => {
     const { control } = stage.house.sim;
     const text = typeof input === 'string' ? input : JSON.stringify(input);
     control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': text === 'none' ? null : text } });
     return step.unheard ? {} : quietly(stage);
   }),
-  /** On the pull request at hand, or the newest merged one; `$digest` is the beginning of the newest question's digest. */
+  /** Comments on the current or most recently merged pull request. `$digest` is the newest approval request's short digest. */
   comment: move(z.string(), async (stage, body, step) => {
     const asking = stage.house.runs().findLast((run) => run.question !== undefined);
     const number = pullOf(stage).number || (repositoryOf(stage).pulls.findLast(({ merged }) => merged)?.number ?? 0);
     const written = body.replace('$digest', asking?.question?.digest.slice(0, 12) ?? '').replace('$run', stage.house.runs().at(-1)?.id.slice(0, 12) ?? '');
     return tell(stage, step, stage.house.sim.control.webhook('issue_comment.created', { number, body: written, ...sender(step.as) }));
   }),
-  /**
-   * A button of a check of ours at the commit at hand: `approve`, `reject`, `reconcile`; `first` is the one that the check showed first, on a
-   * page that nobody has loaded anew since. `of`: the check of that number, oldest first.
-   */
+  /** Clicks a check button on the current commit. `first` uses the button as first shown, like a stale page. `of` selects a check by its 1-based index. */
   press: move(z.union([z.enum(['approve', 'reject', 'reconcile']), pressing]), async (stage, input, step) => {
     const { verb, first, of } = typeof input === 'string' ? { verb: input, first: undefined, of: undefined } : input;
     const { sha } = pullOf(stage);
@@ -133,7 +130,7 @@ export const code = {
         : control.webhook('check_run.rerequested', { id: check?.id ?? 0, ...sender(step.as) });
     return tell(stage, step, hook);
   }),
-  /** Vercel's build of the head ends, and GitHub tells of the deployment. */
+  /** Finishes Vercel's build of the head commit and sends the deployment event. */
   deployment: move(z.enum(['READY', 'ERROR', 'CANCELED']), async (stage, state, step) => {
     const { control } = stage.house.sim;
     const { sha } = pullOf(stage);
@@ -142,7 +139,7 @@ export const code = {
     const environment = stage.on === 'main' ? 'Production' : 'Preview';
     return tell(stage, step, control.webhook('deployment_status', { sha, state: told, environment }));
   }),
-  /** The last webhook comes once more. */
+  /** Redelivers the last webhook. */
   redeliver: move(yes, async (stage, _input, step) => {
     if (!stage.last) throw new Error('no webhook has been sent yet');
     return tell(stage, step, stage.last.hook, stage.last.delivery);

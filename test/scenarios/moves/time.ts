@@ -3,12 +3,12 @@ import { move } from '../move.ts';
 import { settle } from '../stage.ts';
 
 export const time = {
-  /** Some minutes pass; nothing else happens. */
+  /** Advances the clock. */
   minutes: move(z.number(), async ({ house }, minutes) => {
     house.clock.advance(minutes * 60_000);
     return {};
   }),
-  /** Some minutes pass, then the schedule fires: `late`, so many minutes after it was to; `again`, the last event once more. */
+  /** Advances the clock and fires the schedule. `late` delays the event by that many minutes, and `again` repeats the last event. */
   tick: move(
     z.union([z.number(), z.strictObject({ minutes: z.number().default(0), late: z.number().optional(), again: z.literal(true).optional() })]),
     async ({ house }, when) => {
@@ -22,7 +22,7 @@ export const time = {
     await house.night();
     return {};
   }),
-  /** The messages that lie in the queues are delivered, and whatever comes of them. */
+  /** Delivers queued messages until the queues are empty. */
   deliver: move(z.literal(true), async (stage, _input, step) => {
     await settle(stage, step);
     return {};

@@ -1,4 +1,4 @@
-/** What happens behind Lockkeeper's back: at the providers, in the secret store, in the bucket and the table. */
+/** External changes to providers, secrets, the bucket and the table. */
 import { z } from 'zod';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { latestKey } from '../../../shared/store/receipts/chain.ts';
@@ -8,7 +8,6 @@ import { editNames } from '../edit-names.ts';
 import { move } from '../move.ts';
 import { makeEdits, pullOf, type Stage, setSecret } from '../stage.ts';
 
-/** Where the scope of the pull request at hand keeps its things. */
 export function scopeAtHand(stage: Stage, environment?: string): ScopeAddress {
   const { number, branch } = pullOf(stage);
   const scope = branch === 'main' ? 'main' : `pr-${number}`;
@@ -21,7 +20,6 @@ interface Instead {
   readonly dies?: boolean | undefined;
 }
 
-/** Every job fails with this, or every plan, or each ends without a word. */
 function insteadOf({ words }: Stage['house']['stacks'], { fails, failsPlan, dies }: Instead): Stage['house']['stacks']['instead'] {
   return (work) => {
     const cause = fails ?? (work.do === 'plan' ? failsPlan : undefined);
@@ -31,21 +29,20 @@ function insteadOf({ words }: Stage['house']['stacks'], { fails, failsPlan, dies
 }
 
 export const world = {
-  /** What somebody does at a provider or on GitHub; nobody is told. */
+  /** Changes a provider or GitHub without sending an event. */
   edit: move(z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown()))), async (stage, wanted) => {
     makeEdits(stage, wanted);
     return {};
   }),
-  /** Values in the secret store from now on; null takes one away. */
+  /** Sets secrets. Null deletes one. */
   secrets: move(z.record(z.string(), z.string().nullable()), async (stage, values) => {
     for (const [name, value] of Object.entries(values)) setSecret(stage, name, value);
     return {};
   }),
   /**
-   * What there is in a stack, and how its tool behaves from now on. `live`: somebody edits it; null takes a thing away. `serial`: somebody else has
-   * applied. `lock`: who has the tool's lock, null: nobody. `breaks`: after so many things an apply breaks off. `fails`: with what each job does,
-   * `failsPlan`: each that only plans. `dies`: each job ends without a word. `differs`: what an apply reports to have done otherwise. `words`:
-   * what the tool says.
+   * Configures the fake stack. `live` edits resources (null deletes). `serial` simulates external applies. `lock` sets the state lock.
+   * `breaks` fails an apply after that many resources. `fails` fails every job, and `failsPlan` only plans. `dies` ends jobs without a result.
+   * `differs` reports unplanned changes. `words` sets the tool output.
    */
   stack: move(
     z.strictObject({
@@ -72,7 +69,7 @@ export const world = {
       return {};
     },
   ),
-  /** Somebody overwrites the scope's newest receipt: with this text, or with fields of it changed. */
+  /** Replaces the scope's newest receipt, or some of its fields. */
   tamper: move(z.union([z.string(), z.record(z.string(), z.unknown())]), async (stage, change) => {
     const key = latestKey(scopePath(scopeAtHand(stage)));
     const body = stage.house.bucket.bodies(key).at(-1);
@@ -80,7 +77,7 @@ export const world = {
     stage.house.bucket.plant(key, typeof change === 'string' ? change : JSON.stringify({ ...(JSON.parse(body) as object), ...change }));
     return {};
   }),
-  /** Somebody changes what is stored: the newest object under a prefix, to this text or with these fields. */
+  /** Replaces the newest object under a prefix, or some of its fields. */
   object: move(
     z.strictObject({ under: z.string(), text: z.string().optional(), set: z.record(z.string(), z.unknown()).optional() }),
     async (stage, { under, text, set }) => {
@@ -91,7 +88,7 @@ export const world = {
       return {};
     },
   ),
-  /** Somebody changes an item of the scope at hand, or of the newest run: by its sort key, or the first that begins so. */
+  /** Changes the first item of the current scope or newest run with this sort key prefix. */
   item: move(
     z.strictObject({
       of: z.enum(['scope', 'run']),
@@ -110,7 +107,7 @@ export const world = {
       return {};
     },
   ),
-  /** Another run holds the scope's lease for so many minutes, and is never heard of again. */
+  /** Gives the scope's lease to a run that never releases it. */
   held: move(z.union([z.number(), z.strictObject({ minutes: z.number(), environment: z.string() })]), async (stage, held) => {
     const now = stage.house.clock.now();
     const { minutes, environment } = typeof held === 'number' ? { minutes: held, environment: undefined } : held;

@@ -1,4 +1,4 @@
-name: Lines that depend on each other in a circle are refused before any provider is asked, with the path
+name: A dependency cycle is reported with its path before any provider call
 rules: [R1.21]
 plan:
   - { id: a, adapter: clerk, op: redirect_allow, url: https://a.acme.example/, depends_on: [b] }

@@ -1,4 +1,4 @@
-name: Lines of other environments take no part
+name: Lines for other environments are excluded
 rules: [R1.20]
 plan:
   - { id: here, adapter: clerk, op: redirect_allow, url: https://here.acme.example/ }

@@ -1,4 +1,4 @@
-name: When one line fails, no new line starts, and one that is at work ends first
+name: After a failure, running lines finish and no new line starts
 rules: [R1.57, R1.59]
 plan:
   - { id: app, adapter: clerk, op: redirect_allow, url: https://early.acme.example/ }

@@ -1,4 +1,4 @@
-name: A line that could start when another one has failed does not, and what was applied before is taken back
+name: After a failure, ready lines do not start and applied ones are rolled back
 rules: [R1.57, R1.59]
 plan:
   - { id: app, adapter: clerk, op: redirect_allow, url: https://early.acme.example/ }

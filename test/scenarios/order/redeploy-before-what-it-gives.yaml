@@ -1,4 +1,4 @@
-name: What a deployment gives is taken from the redeploy of what the run writes, and never from the build before it
+name: Deployment outputs come from the run's redeploy, never from the earlier build
 rules: [P8, R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: one } }

@@ -1,4 +1,4 @@
-name: Development is deployed nowhere, so nothing is built for its variables
+name: Development variables trigger no redeploy
 rules: [P8]
 plan:
   - { id: env, adapter: vercel, op: env, target: development, values: { APP_MODE: local } }

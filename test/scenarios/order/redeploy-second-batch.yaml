@@ -1,4 +1,4 @@
-name: A line that writes what a deployment of its own project gave is deployed in a second batch
+name: A line that writes its own project's deployment output causes a second redeploy
 rules: [P8, R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }

@@ -1,4 +1,4 @@
-name: A line runs after the lines it refers to, wherever it stands in the file
+name: A line runs after the lines it refers to, regardless of file order
 rules: [R1.21, R1.33]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { DATABASE_URL: { from: db.connection_string } } }

@@ -1,4 +1,4 @@
-name: A line that is renamed takes over what it made under its old name, without a write
+name: A renamed line keeps its resources without a write
 rules: [R1.97, P4]
 plan:
   - { id: before, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

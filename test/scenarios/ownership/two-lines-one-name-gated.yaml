@@ -1,4 +1,4 @@
-name: Where people are asked, a plan in which two lines name one resource asks nobody
+name: A protected plan with two lines for one resource requests no approval
 rules: [R1.36, R1.86]
 plan:
   - { id: one, adapter: vercel, op: env, values: { MODE: ours } }
@@ -8,7 +8,7 @@ steps:
     expect:
       {
         status: failed,
-        lines: { one: create, two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two name the same"] } },
+        lines: { one: create, two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare"] } },
         writes: 0,
         check: failure,
       }

@@ -1,4 +1,4 @@
-name: Two lines of one plan that name one resource are refused by the plan as by the apply, and nobody is asked
+name: Two lines for one resource are refused by both plan and apply
 rules: [R1.36, R1.86, I5]
 plan:
   - { id: one, adapter: vercel, op: env, branch: "*", values: { MODE: ours } }
@@ -14,7 +14,7 @@ steps:
         lines:
           {
             one: create,
-            two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two name the same", MODE, "!scope", Take it out of one] },
+            two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare", MODE, "!scope", Remove the resource from one] },
             three: { status: blocked, code: DEPENDENCY_BLOCKED },
           },
         writes: 0,
@@ -23,7 +23,7 @@ steps:
     expect:
       {
         status: failed,
-        lines: { two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two name the same", "!belongs"] } },
+        lines: { two: { status: blocked, code: OWNED_BY_OTHER_SCOPE, says: ["Lines one and two both declare", "!belongs"] } },
         vercel: {},
         managed: 0,
       }

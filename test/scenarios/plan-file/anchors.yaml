@@ -1,4 +1,4 @@
-name: Anchors work, and a warning says that readers may stumble
+name: YAML anchors work and produce a warning
 rules: [R1.14]
 plan: |
   version: 1

@@ -1,4 +1,4 @@
-name: Two lines of one id are refused
+name: Duplicate line ids are refused
 rules: [R1.14, R1.15]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

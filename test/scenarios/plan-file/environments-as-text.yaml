@@ -1,4 +1,4 @@
-name: environments written as one word is refused with how to write it
+name: environments given as a string is refused with the correct syntax
 rules: [R1.15]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat, environments: preview }

@@ -1,4 +1,4 @@
-name: A line that does not fit into one ledger item is refused with how to help it
+name: A line too large for a ledger item is refused with a suggested fix
 rules: [R1.110]
 plan:
   version: 1

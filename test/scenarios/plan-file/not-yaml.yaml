@@ -1,4 +1,4 @@
-name: A plan file that is no YAML is refused with the place
+name: Invalid YAML is refused with its position
 rules: [R1.14]
 plan: "version: 1\nchanges:\n  - id: [\n"
 steps:

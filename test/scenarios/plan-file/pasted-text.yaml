@@ -1,4 +1,4 @@
-name: Display text pasted back into the plan is no value
+name: A placeholder pasted from plan output is refused
 rules: [R1.15]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "(pending ← env.preview_url)" }

@@ -1,4 +1,4 @@
-name: receipts in the plan file has no meaning, and a warning says so
+name: The receipts key is ignored with a warning
 rules: [R1.3]
 plan:
   version: 1

@@ -1,4 +1,4 @@
-name: An adapter that does not exist is refused with those that do
+name: An unknown adapter is refused with the valid names
 rules: [R1.15]
 plan:
   - { id: db, adapter: neno, op: branch, name: feat }

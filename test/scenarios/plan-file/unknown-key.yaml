@@ -1,4 +1,4 @@
-name: A key that the format does not know is refused with the nearest
+name: An unknown key is refused with the closest match
 rules: [R1.14, R1.116]
 plan:
   version: 1

@@ -1,4 +1,4 @@
-name: An op that the adapter does not have is refused with those it has
+name: An unknown op is refused with the valid names
 rules: [R1.15]
 plan:
   - { id: db, adapter: neon, op: brunch, name: feat }

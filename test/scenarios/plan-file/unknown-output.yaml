@@ -1,4 +1,4 @@
-name: A reference to an output that the op does not have is refused with those it has
+name: An unknown output is refused with the valid names
 rules: [R1.22]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A parameter that the op does not take is refused
+name: An unknown parameter is refused
 rules: [R1.116]
 plan:
   - { id: db, adapter: neon, op: branch, nmae: feat }

@@ -1,4 +1,4 @@
-name: A reference that names no line is refused with the nearest
+name: A reference to an unknown line is refused with the closest match
 rules: [R1.15]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

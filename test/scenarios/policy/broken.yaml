@@ -1,4 +1,4 @@
-name: A policy that cannot be read stops every run, and no default takes its place
+name: An invalid policy stops every run and never falls back to the defaults
 rules: [R1.110]
 policy: "version: 1\nenvironmentz: {}\n"
 plan:

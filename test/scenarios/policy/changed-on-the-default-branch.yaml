@@ -1,4 +1,4 @@
-name: A policy that changed on the default branch alone is no change of the pull request
+name: A policy change on the default branch is not attributed to the pull request
 rules: [R4.1]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:

@@ -1,4 +1,4 @@
-name: The policy of the moment decides, not that of the last run
+name: A run uses the current policy
 rules: [R1.26, R1.31]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:

@@ -1,4 +1,4 @@
-name: validate warns of a policy that hardly does what it seems to
+name: validate warns about likely policy mistakes
 rules: [R1.109]
 policy: { version: 1, environments: { production: { protected: false } } }
 plan:

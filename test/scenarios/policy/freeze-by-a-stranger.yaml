@@ -1,4 +1,4 @@
-name: Who may freeze an environment is who may decide there, and a name that nothing has is no environment
+name: Freezing requires an approver and a known environment
 rules: [R1.110]
 policy:
   version: 1

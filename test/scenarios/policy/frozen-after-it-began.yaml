@@ -1,4 +1,4 @@
-name: A freeze stops nothing that has begun, a release that waits for its deployment among it
+name: A freeze does not stop a started run, including one waiting for a deployment
 rules: [P7]
 policy:
   version: 1

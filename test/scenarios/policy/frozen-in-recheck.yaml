@@ -1,4 +1,4 @@
-name: A freeze that is said while an approved plan is looked at once more stops it, and its approval waits at the same question
+name: A freeze during the recheck holds the run and keeps its approval
 rules: [R4.5, P7, I7]
 policy:
   version: 1

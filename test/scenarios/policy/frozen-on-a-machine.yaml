@@ -1,4 +1,4 @@
-name: On a person's machine an approval under a freeze is said to be recorded, nobody else is promised, and what is approved is listed so
+name: A local approval during a freeze is recorded and listed, without promising an automatic apply
 rules: [P7]
 host: machine
 policy:
@@ -11,14 +11,14 @@ steps:
     unheard: true
   - command: freeze production --until 2h --reason "year end"
   - command: apply --env production
-    expect: { exit: 2, code: ENV_NOT_APPROVED, says: ["Waits for approval", "!of 2"], writes: 0 }
+    expect: { exit: 2, code: ENV_NOT_APPROVED, says: ["Waiting for approval", "!of 2"], writes: 0 }
   - command: runs
     expect: { says: ["Waits for an answer", "lockkeeper approve", "!of 2"] }
   - command: approve $digest
     expect:
       exit: 2
       code: FROZEN
-      says: ["The approval is recorded", "by kim", "is frozen until", "next command here", "Approved, but frozen", "!lockkeeper approve"]
+      says: ["blocked by a freeze", "by kim", "is frozen until", "next command here", "Approved, but frozen", "!lockkeeper approve"]
       writes: 0
   - command: runs
     expect: { says: ["Approved by", "waits for the end of the freeze", "lockkeeper unfreeze production", "!lockkeeper approve"] }

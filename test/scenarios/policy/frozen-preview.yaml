@@ -1,4 +1,4 @@
-name: Nothing new is applied in a frozen environment where nobody is asked, and the run says until when, why and what to do
+name: A frozen unprotected environment refuses an apply and gives the end time, reason and next step
 rules: [P7]
 plan: [{ id: db, adapter: neon, op: branch, name: feat }]
 steps:

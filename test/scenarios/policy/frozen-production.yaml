@@ -1,4 +1,4 @@
-name: What is approved while production is frozen waits at its question, and goes on when the freeze is taken back
+name: A plan approved during a freeze is applied after unfreezing
 rules: [P7, I7]
 plan: [{ id: db, adapter: neon, op: branch, name: "${ctx.env}" }]
 steps:

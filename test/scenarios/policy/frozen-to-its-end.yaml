@@ -1,4 +1,4 @@
-name: What is approved and frozen until its question runs out says that the freeze kept it, and not that too few approved
+name: An approved request that expires during a freeze names the freeze as the cause
 rules: [P7, I7]
 policy:
   version: 1
@@ -18,4 +18,4 @@ steps:
       status: expired
       writes: 0
       neon: []
-      check: { conclusion: timed_out, title: ["Approved, frozen until it ran out", "nothing written"], says: ["alex approved", "production is frozen until"] }
+      check: { conclusion: timed_out, title: ["Expired during a freeze", "no changes made"], says: ["alex approved", "production is frozen until"] }

@@ -1,4 +1,4 @@
-name: A freeze never outlives its end, and what was approved goes on by itself
+name: An approved run resumes automatically when the freeze ends
 rules: [P7]
 plan: [{ id: db, adapter: neon, op: branch, name: "${ctx.env}" }]
 steps:

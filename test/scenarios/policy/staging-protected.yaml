@@ -1,4 +1,4 @@
-name: An environment that policy protects is asked about, and any other is not
+name: Only protected environments require approval
 rules: [R1.25]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A deployment that never ends is given up, and says so
+name: A deployment that never finishes times out
 rules: [R1.49]
 plan:
   - { id: site, adapter: vercel, op: deploy }

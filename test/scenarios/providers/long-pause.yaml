@@ -1,4 +1,4 @@
-name: A provider that asks for an hour is left alone for an hour, and the schedule goes on with the line
+name: A one-hour retry delay is respected, and the schedule resumes the line
 rules: [R1.52, R1.49]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

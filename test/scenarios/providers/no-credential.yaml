@@ -1,4 +1,4 @@
-name: A credential that is not there blocks its line and no other
+name: A missing credential blocks only its line
 rules: [R1.110]
 secrets: { NEON_API_KEY: null }
 plan:

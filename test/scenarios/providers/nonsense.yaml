@@ -1,4 +1,4 @@
-name: An answer that nobody can use is told as such, and what was created is found again
+name: An invalid response is reported, and the created resource is found again
 rules: [R1.58]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A provider that fails for a while is asked again, and the line ends applied
+name: Temporary provider failures are retried until the line is applied
 rules: [R1.52]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A command that meets a provider's long pause is told that the line comes back by itself
+name: A command reports that a delayed line will be retried automatically
 rules: [R1.110]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A provider that asks for a long pause is left alone for it, and no function waits
+name: A long Retry-After is respected without blocking a function
 rules: [R1.52]
 plan:
   - { id: db, adapter: neon, op: branch, name: feat }

@@ -1,4 +1,4 @@
-name: A project that the provider does not know is named
+name: An unknown project is named in the error
 rules: [R1.110]
 plan:
   version: 1

@@ -1,4 +1,4 @@
-name: Lists that come in pages are read to their end
+name: Paginated lists are read completely
 rules: [R1.2]
 settings: { vercel: { pageSize: 1 }, neon: { pageSize: 1 }, clerk: { pageSize: 1 } }
 world: [{ neon.create: { name: feat } }, { neon.create: { name: z-last } }, { clerk.add: { url: https://feat.acme.example/ } }]

@@ -1,4 +1,4 @@
-name: A variable that Vercel refuses is named, and what it took is undone
+name: A variable refused by Vercel is reported, and the accepted ones are rolled back
 rules: [R1.59]
 settings: { vercel: { refuseKeys: [BAD] } }
 plan:

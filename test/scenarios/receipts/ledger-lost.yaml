@@ -6,13 +6,13 @@ plan:
 steps:
   - open: feat
   - item: { of: scope, sk: "LEDGER#cb", gone: true }
-    except: { books: the damage is what this is about, replay: the newest webhook would meet it }
+    except: { leftovers: the corruption is under test, replay: a redelivery would hit it }
   - command: destroy
-    except: { books: the damage is what this is about, replay: the newest webhook would meet it }
+    except: { leftovers: the corruption is under test, replay: a redelivery would hit it }
     expect: { exit: 1, code: LEDGER_LOST, writes: 0, clerk: [https://feat.acme.example/, https://other.acme.example/] }
   - command: recover
-    except: { books: the damage is what this is about, replay: the newest webhook would meet it }
-    expect: { exit: 0, kind: recover, status: complete, writes: 0, says: ["line cb would be restored", "line other kept as it is", "lockkeeper recover --yes"] }
+    except: { leftovers: the corruption is under test, replay: a redelivery would hit it }
+    expect: { exit: 0, kind: recover, status: complete, writes: 0, says: ["line cb would be restored", "line other unchanged", "lockkeeper recover --yes"] }
   - command: recover --yes
     expect: { exit: 0, kind: recover, status: complete, writes: 0, managed: 2, says: "line cb restored" }
   - close: true

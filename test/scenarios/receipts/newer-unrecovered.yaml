@@ -5,10 +5,10 @@ plan:
 steps:
   - open: feat
   - tamper: { format: 2 }
-    except: { replay: the newest webhook would meet the damage }
+    except: { replay: a redelivery would hit the corruption }
   - command: destroy
-    except: { replay: the newest webhook would meet the damage }
+    except: { replay: a redelivery would hit the corruption }
     expect: { exit: 1, code: RECEIPT_VERSION, writes: 0, clerk: [https://feat.acme.example/] }
   - command: recover --yes
-    except: { replay: the newest webhook would meet the damage }
+    except: { replay: a redelivery would hit the corruption }
     expect: { exit: 1, code: RECEIPT_VERSION, writes: 0 }

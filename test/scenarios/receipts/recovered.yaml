@@ -5,19 +5,19 @@ plan:
 steps:
   - open: feat
   - tamper: '{"format":1,'
-    except: { replay: the newest webhook would meet the damage }
+    except: { replay: a redelivery would hit the corruption }
   - command: apply
-    except: { replay: the newest webhook would meet the damage }
+    except: { replay: a redelivery would hit the corruption }
     expect: { exit: 1, code: RECEIPT_CORRUPT, writes: 0, says: lockkeeper recover }
   - command: plan
-    except: { replay: the newest webhook would meet the damage }
+    except: { replay: a redelivery would hit the corruption }
     expect: { exit: 1, code: RECEIPT_CORRUPT }
   - close: true
-    except: { replay: the newest webhook would meet the damage }
+    except: { replay: a redelivery would hit the corruption }
     expect: { status: failed, problem: RECEIPT_CORRUPT, writes: 0, clerk: [https://feat.acme.example/] }
   - command: recover
-    except: { replay: the newest webhook would meet the damage }
-    expect: { exit: 0, kind: recover, status: complete, writes: 0, says: ["from the receipt of run", "skipped the version"] }
+    except: { replay: a redelivery would hit the corruption }
+    expect: { exit: 0, kind: recover, status: complete, writes: 0, says: ["from the receipt of run", "skipped receipt version"] }
   - command: recover --yes
     expect: { exit: 0, kind: recover, status: complete, writes: 0, managed: 1 }
   - command: destroy

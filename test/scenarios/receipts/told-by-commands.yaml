@@ -1,4 +1,4 @@
-name: A run is told by runs, log and receipt, which write nothing
+name: runs, log and receipt describe a run without writing
 rules: [R1.3, R1.114, I1]
 plan: [{ id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }]
 steps:

@@ -1,4 +1,4 @@
-name: The request that takes an action of production back is sent once somebody has approved it
+name: A production action's undo request is sent after approval
 rules: [R1.56, I7]
 policy:
   version: 1

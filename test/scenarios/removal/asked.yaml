@@ -1,4 +1,4 @@
-name: A destroy of production shows what would go and asks; rejected, everything stays and is managed
+name: A production destroy requests approval, and a rejection keeps everything managed
 rules: [R1.25, R1.26, R1.66, I7]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
@@ -17,8 +17,8 @@ steps:
       lines: { db: { status: delete, changes: "branch:live" }, cb: { status: delete } }
       writes: 0
       managed: 2
-      says: ["Destroy waits for approval: delete 2", "Asks for an approval of exactly this", "lockkeeper approve"]
-      check: { conclusion: action_required, title: "Destroy waits for approval: delete 2" }
+      says: ["Destroy waiting for approval: 2 to delete", "This plan requires approval", "lockkeeper approve"]
+      check: { conclusion: action_required, title: "Destroy waiting for approval: 2 to delete" }
   - command: runs
     expect: { exit: 0, says: ["destroy", "awaiting"] }
   - command: reject $digest

@@ -1,4 +1,4 @@
-name: A prune that is asked about ends no release that asks; once one of them is applied, the other asks again
+name: A prune and a release can both await approval, and applying one makes the other request it again
 rules: [R0.6, R4.3, R4.11, I12]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }

@@ -1,4 +1,4 @@
-name: A removal that stopped on the way and is rejected then leaves what it has not removed, and says what is gone
+name: A partial removal that is then rejected keeps the rest and reports what was deleted
 rules: [R4.17, I12, I6]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }

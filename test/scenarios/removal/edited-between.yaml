@@ -1,4 +1,4 @@
-name: What was edited between the question and the delete is not deleted on that approval, the removal stops and asks again
+name: A resource that drifted after the request is not deleted without a new approval
 rules: [R4.1, R4.8, R0.15, I7, I12]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }
@@ -18,10 +18,10 @@ steps:
       code: ENV_NOT_APPROVED
       status: awaiting
       stops: [{ step: env, cause: drift, differs: true }]
-      lines: { env: { status: delete, notes: { edited: "~deleted all the same" } } }
+      lines: { env: { status: delete, notes: { edited: "~would still be deleted" } } }
       vercel: { APP_MODE@production: by hand }
       clerk: []
-      says: ["Stopped instead of applying what nobody has seen"]
+      says: ["Stopped because the approved plan was out of date"]
   - command: approve $digest
     as: robin
     expect: { exit: 0, status: complete, vercel: {}, managed: 0, warnings: [{ code: CHANGED_OUTSIDE, says: APP_MODE }] }

@@ -1,4 +1,4 @@
-name: A removal that nobody approves in time takes nothing away, and can be asked for again
+name: An expired removal deletes nothing and can be requested again
 rules: [R1.42, I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }

@@ -1,4 +1,4 @@
-name: What was taken over in production gets its first value back only as that was approved
+name: Restoring an adopted production value requires approval
 rules: [R1.69, I7, I5]
 plan: [{ id: env, adapter: vercel, op: env, target: production, values: { MODE: ours } }]
 world: [{ vercel.add: { key: MODE, target: production, value: theirs } }]
@@ -13,4 +13,4 @@ steps:
     expect: { exit: 2, status: awaiting, lines: { env: update }, writes: 0, vercel: { MODE@production: ours } }
   - command: approve $digest
     as: robin
-    expect: { exit: 0, status: complete, vercel: { MODE@production: theirs }, kept: ["~its first value is back"], managed: 0 }
+    expect: { exit: 0, status: complete, vercel: { MODE@production: theirs }, kept: ["~original value restored"], managed: 0 }

@@ -1,4 +1,4 @@
-name: Who decides nothing in a protected environment has nothing removed there, by command or comment
+name: A non-approver cannot remove protected resources by command or comment
 rules: [I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
@@ -34,10 +34,10 @@ steps:
     expect: { code: APPROVER_NOT_A_PERSON, writes: 0 }
   - comment: /lockkeeper prune --all
     as: alex
-    expect: { writes: 0, comment: ["prune --all", "does not stand", NOT_AN_APPROVER], clerk: [https://feat.acme.example/, https://old.acme.example/] }
+    expect: { writes: 0, comment: ["prune --all", "was not accepted", NOT_AN_APPROVER], clerk: [https://feat.acme.example/, https://old.acme.example/] }
   - comment: /lockkeeper prune --all
     as: kim
-    expect: { kind: prune, status: awaiting, lines: { old: delete }, writes: 0, comment: "Asks for an approval" }
+    expect: { kind: prune, status: awaiting, lines: { old: delete }, writes: 0, comment: "Approval required" }
   - command: approve $digest
     as: robin
     expect: { exit: 0, kind: prune, status: complete, clerk: [https://feat.acme.example/] }

@@ -1,4 +1,4 @@
-name: On a machine of one's own a removal of production is asked about too, and the receipt says that nobody verified who answered
+name: A local production removal needs approval, and the receipt marks the approver as unverified
 rules: [I7]
 host: machine
 plan:

@@ -1,4 +1,4 @@
-name: Whoever asks for a removal of what is protected does not approve it themselves
+name: The requester cannot approve a protected removal
 rules: [I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }

@@ -1,4 +1,4 @@
-name: With recheck a removal is read once more as a whole before its first delete, and stops where something is gone
+name: With recheck, a removal stops before its first delete if a resource is missing
 rules: [R4.4, R4.5, I12]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A resource of production is deleted and made anew only as somebody has approved it
+name: Recreating a production resource requires approval
 rules: [R1.81, I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }
@@ -10,7 +10,7 @@ steps:
     expect: { status: complete }
   - command: recreate cb --env production --branch main
     as: kim
-    expect: { exit: 2, code: ENV_NOT_APPROVED, status: awaiting, writes: 0, says: "what is there is deleted first" }
+    expect: { exit: 2, code: ENV_NOT_APPROVED, status: awaiting, writes: 0, says: "then create replacement" }
   - command: approve $digest
     as: robin
     expect: { exit: 0, status: complete, clerk: [https://live.acme.example/] }

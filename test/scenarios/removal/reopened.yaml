@@ -1,4 +1,4 @@
-name: A pull request that is opened again while its removal is asked about keeps what it has, and the question ends
+name: Reopening a pull request ends its pending removal and keeps its resources
 rules: [R1.66, I7]
 plan:
   - { id: env, adapter: vercel, op: env, target: production, values: { APP_MODE: live } }

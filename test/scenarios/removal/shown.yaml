@@ -1,4 +1,4 @@
-name: What an approval of a removal binds is shown by its digest, and is no plan of a release
+name: A removal's digest shows the effects that its approval covers
 rules: [R4.2, R1.66]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://live.acme.example/ }
@@ -10,6 +10,6 @@ steps:
   - command: destroy --env production --branch main
     expect: { exit: 2, kind: destroy, status: awaiting }
   - command: show $digest
-    expect: { exit: 0, requests: 0, says: [of a destroy in production, "https://live.acme.example/: delete", "what 1 line managed then: cb", "!File"] }
+    expect: { exit: 0, requests: 0, says: [of a destroy in production, "https://live.acme.example/: delete", "1 line when planned: cb", "!File"] }
   - command: diff $digest1 $digest2
-    expect: { exit: 0, says: [One of them takes away, They would not do the same, "create → delete"] }
+    expect: { exit: 0, says: [The run kind, The plans make different changes, "create → delete"] }

@@ -1,4 +1,4 @@
-name: The undoing of a step in production is part of what is approved, waits for an approver's word, and asks nobody twice
+name: Undoing a production step needs one approval and an approver's confirmation
 rules: [R1.71, R1.55, I7, I12]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }

@@ -1,4 +1,4 @@
-name: Where two people decide, one word removes nothing, and whoever asked is none of the two
+name: A removal that requires two approvals excludes its requester
 rules: [I7, R0.6]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: A worker that dies after an approved delete and before its record goes on under the same approval, and asks nobody again
+name: After a crash, an approved removal resumes without a new approval
 rules: [I7, I8, I12, R1.66]
 plan:
   - { id: db, adapter: neon, op: branch, name: live }
@@ -11,5 +11,5 @@ steps:
   - command: destroy --env production --branch main
   - command: approve $digest
     as: robin
-    fate: { of: provider.fetch, after: 2, line: cb, is: after }
+    fault: { of: provider.fetch, after: 2, line: cb, is: after }
     expect: { kind: destroy, status: complete, writes: ["DELETE /redirect_urls/*", "DELETE /projects/*/branches/*"], neon: [], clerk: [], managed: 0 }

@@ -1,4 +1,4 @@
-name: What a pull request left whose closing nobody heard of is removed at night, and told on it
+name: The nightly cleanup removes and reports a pull request whose close event was missed
 rules: [R1.66, P6]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: "https://${ctx.git.branch}.acme.example/" }
@@ -11,6 +11,6 @@ steps:
     expect: { clerk: [https://one.acme.example/, https://two.acme.example/] }
   - night: true
     on: one
-    expect: { kind: destroy, status: complete, clerk: [https://two.acme.example/], comment: "1 line removed", log: "cleaned up" }
+    expect: { kind: destroy, status: complete, clerk: [https://two.acme.example/], comment: "1 line removed", log: "clean-up finished" }
   - night: true
     expect: { clerk: [https://two.acme.example/], writes: 0 }

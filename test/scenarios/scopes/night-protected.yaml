@@ -1,4 +1,4 @@
-name: The nightly clean-up leaves what is protected, and says so
+name: The nightly cleanup skips and reports protected resources
 rules: [I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
@@ -11,4 +11,4 @@ steps:
     unheard: true
   - night: true
     except: { again: the pull request is closed and its removal refused }
-    expect: { writes: 0, clerk: [https://feat.acme.example/], log: "the clean-up leaves a scope" }
+    expect: { writes: 0, clerk: [https://feat.acme.example/], log: "clean-up skipped a scope" }

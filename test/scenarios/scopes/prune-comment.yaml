@@ -1,4 +1,4 @@
-name: A prune is asked for on the pull request, and answers there without touching the scope's own comment and check
+name: A prune comment gets its own reply and leaves the scope's comment and check unchanged
 rules: [R0.6]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }

@@ -1,4 +1,4 @@
-name: A prune of what is protected is asked about, and takes the orphans that were shown and nothing else
+name: A protected prune needs approval and removes only the listed orphans
 rules: [R0.6, I7]
 plan:
   - { id: cb, adapter: clerk, op: redirect_allow, url: https://feat.acme.example/ }
@@ -24,7 +24,7 @@ steps:
       status: awaiting
       lines: { old: delete }
       writes: 0
-      says: ["delete", "Asks for an approval of exactly this"]
+      says: ["delete", "This plan requires approval"]
   - command: approve $digest
     as: robin
     expect: { exit: 0, kind: prune, status: complete, lines: { old: destroyed }, clerk: [https://feat.acme.example/], managed: 1 }

@@ -1,4 +1,4 @@
-name: What people accepted on a branch goes on for its pull request, with what it is about, and ends on the branch
+name: A branch's drift acceptance moves to its pull request
 rules: [R0.22, R1.30, R1.97, P4]
 plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: preview } }]
 steps:

@@ -1,4 +1,4 @@
-name: A secret that policy does not list ends the run before any source or provider is asked
+name: A denied secret ends the run before any source or provider is called
 rules: [R1.31]
 policy: { version: 1, environments: { preview: { secrets: ["env://STRIPE_*"] } } }
 plan:

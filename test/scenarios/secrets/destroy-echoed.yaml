@@ -1,4 +1,4 @@
-name: A destroy masks what a provider echoes of the secrets that were written, which it knows by the ledger's references
+name: A destroy masks echoed secrets using the ledger's references
 rules: [R1.72, I1]
 secrets: { STRIPE_KEY: sk_live_echoed_on_removal }
 plan:

@@ -1,4 +1,4 @@
-name: A destroy needs no secret of the plan, and goes on where none can be had
+name: A destroy works without the plan's secrets
 rules: [R1.72, R1.66]
 secrets: { STRIPE_KEY: sk_live_gone_before_the_destroy }
 plan:

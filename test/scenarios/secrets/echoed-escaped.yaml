@@ -1,4 +1,4 @@
-name: A provider that echoes the request with its refusal tells nobody the secret
+name: A secret is masked when a provider error echoes the escaped request
 rules: [R1.102, R1.103, I1]
 secrets: { STRIPE_KEY: 'sk_live_"quoted" & <escaped> 100%' }
 plan:

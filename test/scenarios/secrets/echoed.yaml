@@ -1,4 +1,4 @@
-name: A secret that a provider says in an error is masked everywhere
+name: A secret in a provider error is masked everywhere
 rules: [R1.103, R1.102, I1]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

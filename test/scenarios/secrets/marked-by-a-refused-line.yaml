@@ -1,4 +1,4 @@
-name: What a line that is refused saw marked is masked where an earlier one stored it
+name: A value marked sensitive by a blocked line is masked in earlier results
 rules: [R1.102, R1.34, I1]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What a line stored before another one's provider marked the value is masked when the round is settled
+name: A value marked sensitive later is masked when the round is finalized
 rules: [R1.102, R1.34, I1]
 policy:
   version: 1

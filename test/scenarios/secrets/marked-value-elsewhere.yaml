@@ -1,4 +1,4 @@
-name: A value that a provider's output marks is masked where another line's provider shows it, which is given nothing of it
+name: A sensitive output is masked in unrelated lines too
 rules: [R1.102, R1.34, I1]
 policy:
   version: 1

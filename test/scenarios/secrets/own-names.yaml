@@ -1,4 +1,4 @@
-name: Secrets and parameters of AWS are read by their own names, where policy lists them or they lie under the environment's own
+name: AWS secrets and parameters are readable if listed or under the environment's prefix
 rules: [R1.31]
 policy:
   version: 1

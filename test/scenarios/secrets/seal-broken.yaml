@@ -1,4 +1,4 @@
-name: A sealed set that was changed is opened by nobody, and its line says so
+name: A modified secret set fails to decrypt, and the line reports it
 rules: [R1.31]
 plan:
   - { id: one, adapter: clerk, op: redirect_allow, url: https://one.acme.example/ }

@@ -1,4 +1,4 @@
-name: An address of no source is refused where the plan is read, with the sources that there are
+name: An unknown secret source is a plan error that lists the valid sources
 rules: [R1.31]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: { secret: vault://shop/key } } }

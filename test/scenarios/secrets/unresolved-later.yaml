@@ -1,4 +1,4 @@
-name: A secret without a value blocks its own line with the reason, and is asked for no more once it is there
+name: A missing secret blocks only its line, until it is set
 rules: [R1.31, R1.32]
 secrets: { STRIPE_KEY: null }
 plan:

@@ -1,4 +1,4 @@
-name: A worker that dies right after it wrote a value that nobody can read does not take its own write for an edit outside; a later edit is one
+name: After a crash, a worker's write-only value is not drift, but a later external change is
 rules: [P4, R0.4]
 secrets: { STRIPE_KEY: sk_live_write_dies_1 }
 plan:
@@ -11,7 +11,7 @@ steps:
     expect: { exit: 0, lines: { env: applied } }
   - secrets: { STRIPE_KEY: sk_live_write_dies_2 }
   - push: true
-    fate: { of: provider.fetch, line: env, after: 1, is: after }
+    fault: { of: provider.fetch, line: env, after: 1, is: after }
     expect: { status: complete, lines: { env: applied }, vercel: { STRIPE_KEY@preview/feat: sk_live_write_dies_2 } }
   - push: true
     expect: { status: complete, writes: 0, lines: { env: unchanged } }

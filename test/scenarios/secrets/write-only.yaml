@@ -1,4 +1,4 @@
-name: A value that the provider never shows is compared with what was last written, until somebody else writes it or the secret is rotated
+name: A write-only value is compared with the last write until it is changed externally or rotated
 rules: [R1.51, R1.32]
 secrets: { STRIPE_KEY: sk_live_write_only_1 }
 plan:

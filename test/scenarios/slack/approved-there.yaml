@@ -1,4 +1,4 @@
-name: A question in Slack is one card; one click of an approver applies what it shows, and the card says who it was
+name: An approver's click applies the plan, and the Slack card names the approver
 rules: [R4.1, I7, I10]
 policy:
   version: 1
@@ -11,7 +11,7 @@ policy:
 plan: [{ id: db, adapter: neon, op: branch, name: "${ctx.env}" }]
 steps:
   - main: true
-    expect: { status: awaiting, cards: 1, card: ["Approval wanted in production", "create 1", Approve, Reject], writes: 0 }
+    expect: { status: awaiting, cards: 1, card: ["Approval required in production", "create 1", Approve, Reject], writes: 0 }
   - click: Approve
     as: stranger
     expect: { http: 200, told: "slack: U0STRANGER", cards: 1, card: Approve, writes: 0 }

@@ -1,4 +1,4 @@
-name: Moved after the approval, the question is asked anew on the same card; whoever decided is told below it, and the old button approves nothing
+name: A stale plan updates the same card, notifies its approvers and invalidates the old button
 rules: [R4.1, R4.8, I7, I12]
 policy:
   version: 1
@@ -23,7 +23,7 @@ steps:
   - edit: [{ clerk.delete: { url: https://one.acme.example/ } }]
   - click: Approve
     as: robin
-    expect: { status: awaiting, stops: [{ cause: drift, differs: true }], cards: 2, card: [Approve, "changed since"], below: "<@U0000ROBIN>" }
+    expect: { status: awaiting, stops: [{ cause: drift, differs: true }], cards: 2, card: [Approve, "is out of date"], replies: "<@U0000ROBIN>" }
   - click: Approve
     as: alex
     expect: { status: complete, clerk: [https://one.acme.example/, https://three.acme.example/], card: "!Reject" }

@@ -1,4 +1,4 @@
-name: A literal that changes while the question is open is shown with both values on the card, in the comment, on the check and in a terminal, and nothing secret is
+name: A literal that changes during approval is shown with both values in Slack, GitHub and the CLI, without secrets
 rules: [R4.10, R4.22, I1, I12]
 policy:
   version: 1

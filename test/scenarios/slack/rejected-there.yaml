@@ -14,7 +14,7 @@ steps:
     expect: { status: awaiting, cards: 1 }
   - click: Reject
     as: alex
-    expect: { status: rejected, neon: [], cards: 1, card: ["Rejected, nothing written", "!Approve"], writes: 0 }
+    expect: { status: rejected, neon: [], cards: 1, card: ["Rejected, no changes made", "!Approve"], writes: 0 }
   - click: { button: Approve, first: true }
     as: robin
-    expect: { neon: [], told: is not open any more, writes: 0 }
+    expect: { neon: [], told: is no longer waiting for approval, writes: 0 }

@@ -1,4 +1,4 @@
-name: A tool that reports other work than was approved is told of loudly, although its line is applied
+name: A tool that reports unapproved changes causes a warning, although the line is applied
 rules: [R4.1]
 policy: { version: 1, environments: { production: { stacks: {}, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } } }
 plan:

@@ -1,4 +1,4 @@
-name: What somebody edited in a stack is found by the scheduled scan, told once, and put back by a tick of the stack's own row; the rest of the plan is left alone
+name: Stack drift is found by a scan, notified once and repaired from the stack's dashboard row
 rules: [R2.3, R2.7, R2.8, R2.14, R2.15, R2.17, R2.24, R2.28, R2.32, I7, I10]
 policy:
   version: 1
@@ -19,12 +19,12 @@ steps:
       findings: { net: { looked: "yes", news: 1, drifted: { infra/net/thing.a: changed }, pending: [] }, repair: [env], apply: null }
       found: { net: { drifted: [infra/net/thing.a], told: 1 }, env: { told: 1 } }
       rows: { preview: drift, preview/net: drift }
-      board: ["**stack `net` of `main` in `preview`**", "**Repair** 1 drifted resource of the stack", "!by hand"]
+      dashboard: ["**stack `net` of `main` in `preview`**", "**Repair** 1 drifted resource in the stack", "!by hand"]
       drift: [{ kind: changed, line: env }, { kind: changed, line: net }]
       writes: 0
   - tick: 60
     expect: { kind: drift, findings: { net: { news: 0 } }, notices: [] }
-  - tickBox: { box: repair, line: net }
+  - checkbox: { box: repair, line: net }
     expect:
       kind: apply
       status: complete
@@ -32,5 +32,5 @@ steps:
       lines: { net: applied }
       vercel: { MODE@preview/feat: by hand }
       rows: { preview: drift, preview/net: in-sync }
-      ticks: [repair done]
-      ticked: 0
+      dashboardRequests: [repair done]
+      checked: 0

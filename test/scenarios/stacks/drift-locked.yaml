@@ -1,4 +1,4 @@
-name: Somebody has the tool's lock while a scan looks; a look takes none, and a repair waits for it, is refused, and leaves the row as it was
+name: A held state lock does not block a scan, but a repair waits, fails and leaves the row unchanged
 rules: [R2.7, R2.11, R2.32]
 policy:
   version: 1
@@ -11,8 +11,8 @@ steps:
   - stack: { lock: { who: ada@desk, since: "2026-01-01T00:00:00Z" }, live: { a: by hand } }
   - tick: 60
     expect: { kind: drift, status: complete, findings: { net: { looked: "yes", drifted: { infra/net/thing.a: changed } } }, rows: { preview/net: drift } }
-  - tickBox: { box: repair, line: net }
-    expect: { kind: drift, rows: { preview/net: drift }, ticks: [repair refused] }
+  - checkbox: { box: repair, line: net }
+    expect: { kind: drift, rows: { preview/net: drift }, dashboardRequests: [repair refused] }
   - stack: { lock: null }
-  - tickBox: { box: repair, line: net }
-    expect: { kind: apply, status: complete, lines: { net: applied }, rows: { preview/net: in-sync }, ticks: [repair refused, repair done] }
+  - checkbox: { box: repair, line: net }
+    expect: { kind: apply, status: complete, lines: { net: applied }, rows: { preview/net: in-sync }, dashboardRequests: [repair refused, repair done] }

@@ -1,4 +1,4 @@
-name: In a protected environment an approver's tick of a stack's row is the answer to the run that asks, and what drifted is put back along with what is pending
+name: An approver's dashboard request for a stack approves both its repair and its pending changes
 rules: [R2.16, R2.18, R2.25, I7, P7]
 policy:
   version: 1
@@ -12,15 +12,15 @@ plan:
   - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1", b: "2" } }
 steps:
   - main: true
-    expect: { status: awaiting, rows: { production/net: "pending, asking" }, board: ["**Apply** 2 pending changes · all that its tool would do"] }
-  - tickBox: { box: apply, environment: production, line: net }
+    expect: { status: awaiting, rows: { production/net: "pending, asking" }, dashboard: ["**Apply** 2 pending changes · applies the whole stack"] }
+  - checkbox: { box: apply, environment: production, line: net }
     as: robin
-    expect: { kind: apply, status: complete, lines: { net: applied }, rows: { production/net: in-sync }, ticks: [apply done] }
+    expect: { kind: apply, status: complete, lines: { net: applied }, rows: { production/net: in-sync }, dashboardRequests: [apply done] }
   - stack: { live: { a: by hand } }
   - main: true
     plan:
       - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1", b: "3" } }
-    expect: { status: awaiting, rows: { production/net: "pending, asking" }, board: ["**Apply** 2 pending changes"] }
-  - tickBox: { box: apply, environment: production, line: net }
+    expect: { status: awaiting, rows: { production/net: "pending, asking" }, dashboard: ["**Apply** 2 pending changes"] }
+  - checkbox: { box: apply, environment: production, line: net }
     as: robin
     expect: { status: complete, lines: { net: applied }, rows: { production/net: in-sync } }

@@ -1,4 +1,4 @@
-name: A stack whose plan fails is not checked; what was found before stands, and is never called in sync
+name: A stack whose plan fails keeps its earlier findings and is never reported as in sync
 rules: [R2.9, R2.22, R3.23]
 policy:
   version: 1

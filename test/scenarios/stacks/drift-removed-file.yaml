@@ -1,4 +1,4 @@
-name: What was removed from a stack is missing and not pending, the dashboard warns of it, and a tick makes it again
+name: A deleted stack resource is shown as missing and recreated from the dashboard
 rules: [R2.14, R2.17, R2.32]
 policy:
   version: 1
@@ -15,6 +15,6 @@ steps:
       kind: drift
       findings: { net: { drifted: { infra/net/thing.b: missing }, pending: [] } }
       rows: { preview: in-sync, preview/net: drift }
-      board: ["Resources are gone that were released: stack `net` of `main` in `preview`", "1 that is gone is made anew"]
-  - tickBox: { box: repair, line: net }
+      dashboard: ["Managed resources are missing: stack `net` of `main` in `preview`", "recreates 1 missing resource"]
+  - checkbox: { box: repair, line: net }
     expect: { status: complete, lines: { net: applied }, rows: { preview/net: in-sync } }

@@ -1,4 +1,4 @@
-name: A gated run that goes on after a wait does not run the saved plan of its stack twice, and asks nobody again
+name: An approved run that resumes neither reapplies its saved plan nor requests approval again
 rules: [I12, P2, P7]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: An apply that breaks off leaves its line failed, with what was done and what was not; nothing of the stack is rolled back
+name: A partial stack apply fails the line, reports its progress and is not rolled back
 rules: [R1.57, I2]
 policy:
   {

@@ -1,4 +1,4 @@
-name: A tool that is killed half way leaves its line failed, and the next run goes on from the state
+name: A killed tool fails its line, and the next run continues from the state
 rules: [P9, I11]
 policy:
   {

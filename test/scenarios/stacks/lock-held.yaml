@@ -1,4 +1,4 @@
-name: The tool's lock is held by somebody else; the line waits, and fails with who has it, since when
+name: A line waits for a held state lock, then fails with its holder and age
 rules: [P9]
 policy:
   {

@@ -1,4 +1,4 @@
-name: A line that names an output its stack does not have fails, and nobody waits for it
+name: A reference to a missing stack output fails without waiting
 rules: [R1.22]
 policy:
   {

@@ -1,4 +1,4 @@
-name: A commit without the root that the line names fails the line before the tool is run
+name: A missing root module fails the line before the tool runs
 rules: [P9]
 policy:
   {

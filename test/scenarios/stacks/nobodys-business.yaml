@@ -1,4 +1,4 @@
-name: What is made anew of a stack its tool says, and nothing of it can be taken over or left by a word
+name: Stacks do not support recreate, adopt or accept
 rules: [R1.81]
 policy: { version: 1, environments: { preview: { stacks: {} } } }
 plan:

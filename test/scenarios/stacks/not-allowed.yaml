@@ -1,4 +1,4 @@
-name: Where policy says nothing of stacks no tool is run, and no secret is read
+name: Without a stacks policy, no tool runs and no secret is read
 rules: [P9]
 policy: { version: 1 }
 plan:

@@ -1,4 +1,4 @@
-name: A recheck sees an edit of a value under the same action, and asks again instead of applying
+name: A recheck detects a changed value under the same action and requests a new approval
 rules: [R4.4, R4.10, R4.13]
 policy: { version: 1, environments: { production: { stacks: {}, recheck: true, approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } } }
 plan:

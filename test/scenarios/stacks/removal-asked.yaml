@@ -1,4 +1,4 @@
-name: The removal of a protected stack is asked about by its tool's own plan, and exactly that is run
+name: Removing a protected stack applies exactly the approved destroy plan
 rules: [R1.66, I7, I8]
 policy:
   {

@@ -1,4 +1,4 @@
-name: The state moved and the tool cannot plan again; the stop stays on record without a new plan, and the run fails with the tool's failure
+name: If replanning fails after a state change, the stop is recorded and the run fails with the tool's error
 rules: [R4.7, R4.20, R4.21]
 policy:
   {

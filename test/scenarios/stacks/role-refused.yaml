@@ -1,4 +1,4 @@
-name: A role that cannot be assumed fails the line, and the tool is never given its work
+name: A role that cannot be assumed fails the line before the tool starts
 rules: [P9]
 policy: { version: 1, environments: { preview: { stacks: { apply_role: "arn:aws:iam::111122223333:role/nobody" } } } }
 plan:

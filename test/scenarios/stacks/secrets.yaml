@@ -1,4 +1,4 @@
-name: A stack's secrets reach its tool, and nobody else; what the tool says of them lies nowhere in clear
+name: A stack's secrets reach only its tool and are never stored in plaintext
 rules: [I1, R1.31]
 policy:
   {

@@ -1,4 +1,4 @@
-name: Somebody else applied between approval and apply; the stop is on record and people are asked again, although the new plan says the same
+name: A state change after approval needs a new approval, even for an identical plan
 rules: [R4.3, R4.6, R4.8, R4.11, R4.17]
 policy:
   {

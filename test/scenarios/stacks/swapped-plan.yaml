@@ -1,4 +1,4 @@
-name: A saved plan that is another one in the bucket is not run
+name: A saved plan that was swapped in the bucket is not applied
 rules: [R4.2, I7]
 policy:
   {

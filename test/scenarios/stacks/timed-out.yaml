@@ -1,4 +1,4 @@
-name: A tool that runs longer than policy lets it is ended, and its line says so
+name: A tool that exceeds its time limit is stopped and reported
 rules: [P9]
 policy:
   {

@@ -1,4 +1,4 @@
-name: A plan that is larger than a line can hold fails the line, which is to be split
+name: An oversized plan fails the line and suggests splitting it
 rules: [P9]
 policy:
   {

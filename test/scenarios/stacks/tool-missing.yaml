@@ -1,4 +1,4 @@
-name: A tool that is not there fails its line, and says so
+name: A missing tool fails its line
 rules: [P9]
 policy:
   {

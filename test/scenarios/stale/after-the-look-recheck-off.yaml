@@ -1,4 +1,4 @@
-name: "What moves after the last plan and before a line's write is found by that line (recheck off)"
+name: A line detects a change made after the last plan (recheck off)
 rules: [R4.15, R4.19, I7, I12]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: "What moves after the last plan and before a line's write is found by that line (recheck on)"
+name: A line detects a change made after the last plan (recheck on)
 rules: [R4.15, R4.19, I7, I12]
 policy:
   version: 1

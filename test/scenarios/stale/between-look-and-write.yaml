@@ -1,4 +1,4 @@
-name: "What moves between a line's last look and its write is written over: nobody can fence a provider"
+name: A change between a line's last read and its write is overwritten, because providers cannot be fenced
 rules: [R4.15, I12]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: "An edit of what the plan updates anyway is refused and not written over, and nobody is asked about it (recheck on)"
+name: Drift in a value that the plan updates blocks the line without a new approval request (recheck on)
 rules: [R4.7, R4.13, R4.20, R4.21, I7, I12]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: "What the plan keeps whatever it holds moves no plan: it is not looked at (recheck off)"
+name: A change to a kept value does not make the plan stale (recheck off)
 rules: [R4.14, R4.5, I3]
 policy:
   version: 1

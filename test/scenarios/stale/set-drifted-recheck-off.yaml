@@ -1,4 +1,4 @@
-name: "A thing that was deleted outside makes the plan another one: its line stops right before its write, what was approved before it stays (recheck off)"
+name: An external deletion stops its line before the write, and earlier lines stay applied (recheck off)
 rules: [R4.4, R4.12, R4.17, R4.19, I7, I12]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: "A thing that was deleted outside makes the plan another one: the recheck stops before anything is applied (recheck on)"
+name: An external deletion stops the run before anything is applied (recheck on)
 rules: [R4.4, R4.12, R4.17, R4.19, I7, I12]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: "The ledger moved under an approved plan: nothing is applied, cause state, asked again though it would do the same (recheck on)"
+name: A ledger change after approval needs a new approval, even for identical effects (recheck on)
 rules: [R4.3, R4.6, R4.8, R4.11, R4.17, I12]
 policy:
   version: 1

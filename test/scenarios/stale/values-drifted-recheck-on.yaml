@@ -1,4 +1,4 @@
-name: "A value that moved under the same action is no other change set, and is caught by its line before the write (recheck on)"
+name: A changed value under the same action is caught by its line before the write (recheck on)
 rules: [R4.10, R4.13, R4.8, I7, I12]
 policy:
   version: 1

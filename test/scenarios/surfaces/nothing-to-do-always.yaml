@@ -1,4 +1,4 @@
-name: Where policy wants a check always, an event that touches no environment has a neutral one
+name: With checks set to always, an event without an environment gets a neutral check
 rules: [R1.57]
 policy: { version: 1, checks: always, events: { pull_request: [], push: [] } }
 plan:

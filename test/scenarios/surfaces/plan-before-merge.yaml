@@ -1,4 +1,4 @@
-name: A pull request shows what its merge would do to production, read with credentials that can only read, and opens no secret
+name: A pull request previews production with read-only credentials and no secrets
 rules: [R1.25, I1, I4, I7]
 policy:
   version: 1
@@ -19,6 +19,6 @@ steps:
       neon: [preview]
       vercel: {}
       lines: { db: create, env: { status: pending, waitingFor: the merge, notes: { planned after merge: "~VERCEL_TOKEN" } } }
-      check: { conclusion: success, title: "Would create 1, 1 line pending", says: ["what merging this commit would ask about", "no secret was opened"] }
+      check: { conclusion: success, title: "Plan: 1 to create, 1 line pending", says: ["a preview of the changes after the merge", "no secrets were read"] }
   - close: true
     expect: { runs: [complete], neon: [] }

@@ -1,4 +1,4 @@
-name: A pull request into the default branch names what its merge would work on in production, where policy lets nothing be looked at before
+name: If the policy allows no preview, a check lists the lines to be planned after the merge
 rules: [R1.25, I1, I7]
 policy:
   version: 1
@@ -19,6 +19,6 @@ steps:
       check:
         conclusion: neutral
         title: "1 line planned after merge, 1 refused by policy"
-        says: ["`db`: planned after merge", NEON_API_KEY, "`env`: refused by policy", "no secret was opened", read_credentials]
+        says: ["`db`: planned after merge", NEON_API_KEY, "`env`: refused by policy", "no secrets were read", read_credentials]
   - rerun: check
     expect: *named

@@ -1,4 +1,4 @@
-name: A line whose value was given once and is edited outside cannot be put back, not even by reconciling; recreating its producer gives a new value
+name: A drifted one-time value cannot be reconciled, but recreating its producer yields a new one
 rules: [R1.81, R0.10]
 policy:
   version: 1

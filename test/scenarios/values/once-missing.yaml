@@ -1,4 +1,4 @@
-name: A line that would create something from a value given once is refused before anything is written
+name: A create that needs an unavailable one-time value is refused before any write
 rules: [R1.81]
 policy:
   version: 1
@@ -26,6 +26,6 @@ steps:
     expect: { status: complete }
   - edit: [{ vercel.delete: { key: HOOKS, branch: feat } }]
   - push: true
-    expect: { status: failed, lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: "there is no such variable" } }, writes: 0 }
+    expect: { status: failed, lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: "the variable does not exist" } }, writes: 0 }
   - comment: /lockkeeper recreate key
     expect: { status: complete, lines: { key: { notes: { recreated: "*" } }, env: applied }, drift: [{ kind: missing, line: env }] }

@@ -1,4 +1,4 @@
-name: A value that the create alone gives is written with it, and kept as it is from then on
+name: A value returned only on create is written then and kept afterwards
 rules: [R1.80, R1.81, I1]
 policy:
   version: 1

@@ -1,4 +1,4 @@
-name: What was only adopted is not deleted to be made anew
+name: An adopted resource cannot be recreated
 rules: [R1.81, R1.69]
 world:
   - neon.create: { name: feat }
@@ -8,4 +8,4 @@ steps:
   - open: feat
     expect: { status: complete }
   - command: apply --recreate db
-    expect: { exit: 2, code: USAGE, says: "there is nothing to make anew", writes: 0, neon: [feat] }
+    expect: { exit: 2, code: USAGE, says: "created none of its resources", writes: 0, neon: [feat] }

@@ -1,4 +1,4 @@
-name: A secret inside a text is a mistake of the plan, and the message says how it is written
+name: An interpolated secret is a plan error that shows the correct syntax
 rules: [R1.15, R1.23]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: "postgres://${env.DB_PASSWORD}@host" } }

@@ -1,4 +1,4 @@
-name: A text that waits for an output is approved as that text, and asks once
+name: A string with a pending output is approved once, as its template
 rules: [R1.25, R1.33, P7]
 plan:
   - { id: env, adapter: vercel, op: env, values: { APP_MODE: live } }

@@ -1,4 +1,4 @@
-name: A text that names no line of the file is refused with the nearest one
+name: An unknown line in a string is refused with the closest match
 rules: [R1.15, R1.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: b } }

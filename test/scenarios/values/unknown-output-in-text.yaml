@@ -1,4 +1,4 @@
-name: A text that names an output the op does not have is refused with those it has
+name: An unknown output in a string is refused with the valid names
 rules: [R1.22]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { A: b } }

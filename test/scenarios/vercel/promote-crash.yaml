@@ -7,7 +7,7 @@ steps:
     expect: { status: awaiting, warnings: [GATE_BYPASSED], lines: { release: { changes: turning automatic promotion off } } }
   - command: approve $digest
     as: robin
-    fate: { of: provider.fetch, line: release, after: 11, is: after }
+    fault: { of: provider.fetch, line: release, after: 11, is: after }
     expect:
       writes: [PATCH /v9/projects/*, POST /**/deployments, POST /**/promote/*, PATCH /v9/projects/*]
       status: complete

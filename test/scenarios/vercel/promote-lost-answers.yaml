@@ -1,4 +1,4 @@
-name: A Vercel promotion is sent once despite lost answers and duplicate messages
+name: A Vercel promotion is sent once despite lost responses and duplicate messages
 rules: [P4, P8]
 settings: { vercel: { outcome: READY, outcomeMs: 60000 } }
 world: [{ vercel.project: { autoAssignCustomDomains: false } }]

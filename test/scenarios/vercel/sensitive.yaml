@@ -6,7 +6,7 @@ steps:
   - open: feat
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, sensitive: true, values: { A: { secret: "env://API_KEY" }, B: two } }]
-    fate: { of: provider.fetch, line: env, after: 3, is: after }
+    fault: { of: provider.fetch, line: env, after: 3, is: after }
     expect: { status: complete }
   - push: true
     expect: { status: complete, writes: 0, drift: [] }

@@ -1,4 +1,4 @@
-name: A callback at the branch's own address is not written again at every commit
+name: A callback that uses the branch URL is not rewritten on each commit
 rules: [R1.49, R1.51, I3]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }

@@ -1,4 +1,4 @@
-name: What depends on a waiting line waits for the same event
+name: Dependents of a waiting line wait for the same event
 rules: [R1.48]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }

@@ -1,4 +1,4 @@
-name: A line that needs a deployment's address waits without a running function, and the event goes on with it
+name: A line waits for a deployment URL without a running function and resumes on the event
 rules: [R1.49, R1.53]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }

@@ -1,4 +1,4 @@
-name: The event comes twice, and the second changes nothing
+name: A duplicate deployment event changes nothing
 rules: [R1.49, I10]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }

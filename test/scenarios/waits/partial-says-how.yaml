@@ -1,4 +1,4 @@
-name: Without --wait a run ends partial with 0 and says how to go on; what is applied stays
+name: Without --wait, a run ends as partial, exits 0 and shows how to continue
 rules: [R1.49]
 host: machine
 plan:

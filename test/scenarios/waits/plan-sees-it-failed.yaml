@@ -1,4 +1,4 @@
-name: A plan says of a line whose deployment has failed what an apply would say, and ends with 1
+name: A plan reports a failed deployment like an apply does, and exits 1
 rules: [R1.36, R1.40, R1.49]
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { APP_MODE: preview } }
