@@ -10,8 +10,8 @@ let secret = 'a secret of the webhook';
 const body = readFileSync(new URL('../../events/samples/github-pull-request.json', import.meta.url), 'utf8');
 
 /** Requests received by the fake AWS endpoint. */
-const asked: { operation: string; input: Record<string, unknown> }[] = [];
-const answers: Record<string, (input: Record<string, unknown>) => object> = {
+const requests: { operation: string; input: Record<string, unknown> }[] = [];
+const responses: Record<string, (input: Record<string, unknown>) => object> = {
   GetSecretValue: () => ({ SecretString: secret }),
   PutItem: () => ({}),
   SendMessage: ({ MessageBody }) => ({ MessageId: '1', MD5OfMessageBody: createHash('md5').update(String(MessageBody)).digest('hex') }),
@@ -24,9 +24,9 @@ beforeAll(async () => {
     for await (const chunk of request) text += chunk;
     const operation = String(request.headers['x-amz-target']).split('.').at(-1) ?? '';
     const input = JSON.parse(text);
-    asked.push({ operation, input });
+    requests.push({ operation, input });
     response.setHeader('content-type', 'application/x-amz-json-1.0');
-    response.end(JSON.stringify(answers[operation]?.(input) ?? {}));
+    response.end(JSON.stringify(responses[operation]?.(input) ?? {}));
   });
   await new Promise<void>((resolve) => aws.listen(0, '127.0.0.1', resolve));
   vi.stubEnv('AWS_ENDPOINT_URL', `http://127.0.0.1:${(aws.address() as AddressInfo).port}`);
@@ -63,8 +63,8 @@ it('reads its secret once, then makes one put and one send per delivery', async 
   expect((await deliver()).statusCode).toBe(202);
   expect((await deliver('guessed')).statusCode).toBe(401);
 
-  expect(asked.map((one) => one.operation)).toEqual(['GetSecretValue', 'PutItem', 'SendMessage', 'PutItem', 'SendMessage']);
-  const [, put, message] = asked;
+  expect(requests.map((one) => one.operation)).toEqual(['GetSecretValue', 'PutItem', 'SendMessage', 'PutItem', 'SendMessage']);
+  const [, put, message] = requests;
   expect(put?.input).toMatchObject({
     TableName: 'state',
     Item: { pk: { S: expect.stringMatching(/^RUN#[0-9a-f]{32}$/) }, sk: { S: 'META' }, status: { S: 'recorded' } },

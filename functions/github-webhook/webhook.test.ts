@@ -72,7 +72,7 @@ const comment = (change: (comment: Record<string, unknown>) => object, more: obj
   const payload = JSON.parse(sample('github-issue-comment'));
   return JSON.stringify({ ...payload, comment: change(payload.comment), ...more });
 };
-const touched = () => [table.calls.length, queues.sent.length];
+const callCounts = () => [table.calls.length, queues.sent.length];
 
 describe('an accepted delivery', () => {
   it('is stored and queued in two calls, and returns 202 with the event id [SEC-5]', async () => {
@@ -178,11 +178,11 @@ describe('an accepted delivery', () => {
     ['  /lockkeeper  reconcile\tenv \r\nplease', { verb: 'reconcile', line: 'env' }],
     ['/lockkeeper accept env until 7d the vendor  asked', { verb: 'accept', line: 'env', until: '7d', reason: 'the vendor asked' }],
     ['/lockkeeper accept env for ever', { verb: 'accept', line: 'env', reason: 'for ever' }],
-  ])('parses the line command %j and stores it in a newer format', async (body, said) => {
+  ])('parses the line command %j and stores it in a newer format', async (body, command) => {
     expect((await send({ body: comment((one) => ({ ...one, body })), event: 'issue_comment' })).statusCode).toBe(202);
     const [{ pk: _pk, sk: _sk, ...item } = { pk: '', sk: '' }] = table.items();
     expect(inboundEvent.safeParse(item).error).toBeUndefined();
-    expect(item).toMatchObject({ format: 3, comment: { pullRequest: 42, id: 1, said } });
+    expect(item).toMatchObject({ format: 3, comment: { pullRequest: 42, id: 1, said: command } });
   });
 
   it.each([
@@ -340,7 +340,7 @@ describe('an ignored or rejected delivery', () => {
     const answer = await send(sent);
 
     expect(answer.statusCode).toBe(status);
-    expect(touched()).toEqual([0, 0]);
+    expect(callCounts()).toEqual([0, 0]);
     expect(lines).toHaveLength(1);
     expect(lines[0]?.fields['status']).toBe(status);
   });
@@ -359,7 +359,7 @@ describe('an ignored or rejected delivery', () => {
   it('returns 503 and stores nothing if the secret cannot be read', async () => {
     const answer = await send({ secret: () => Promise.reject(new Error('no secret today')) });
     expect(answer.statusCode).toBe(503);
-    expect(touched()).toEqual([0, 0]);
+    expect(callCounts()).toEqual([0, 0]);
   });
 });
 

@@ -12,7 +12,7 @@ const wake = { format: 1, run: 'r-1', group: '7101' } as const;
 const line = { ...wake, round: 1, phase: 'applying', line: 'a' } as const;
 
 /** Runs a job on one message body. Returns whether it will be retried, and the log. */
-async function handled(which: 'control' | 'lines' | 'dead', body: string, { broken }: { broken?: Error } = {}) {
+async function handleMessage(which: 'control' | 'lines' | 'dead', body: string, { broken }: { broken?: Error } = {}) {
   const bench = openWorkbench();
   const handBack = async (): Promise<void> => undefined;
   const open = () => {
@@ -39,7 +39,7 @@ async function handled(which: 'control' | 'lines' | 'dead', body: string, { brok
 
 describe('an unreadable message', () => {
   it.each(['control', 'lines', 'dead'] as const)('stays in the %s queue and is logged with the cause and a hint', async (which) => {
-    const { back, errors } = await handled(which, `{"format": 1, "run": "${canary}"`);
+    const { back, errors } = await handleMessage(which, `{"format": 1, "run": "${canary}"`);
     expect(back).toBe(true);
     expect(errors).toEqual([
       {
@@ -58,13 +58,13 @@ describe('an unreadable message', () => {
   });
 
   it('is logged with the invalid fields but not their values (I1)', async () => {
-    const { errors } = await handled('lines', JSON.stringify({ ...line, round: canary, [canary]: canary }));
+    const { errors } = await handleMessage('lines', JSON.stringify({ ...line, round: canary, [canary]: canary }));
     expect(errors[0]?.fields?.['why']).toBe('This version does not support the queue message’s format: round (invalid_type), body (unrecognized_keys).');
     expect(JSON.stringify(errors)).not.toContain(canary);
   });
 
   it('is logged even if the ports cannot be created', async () => {
-    const { back, errors } = await handled('control', JSON.stringify(wake), { broken: new Error('the variable TABLE_NAME is not set') });
+    const { back, errors } = await handleMessage('control', JSON.stringify(wake), { broken: new Error('the variable TABLE_NAME is not set') });
     expect(back).toBe(true);
     expect(errors.map(({ fields }) => fields)).toMatchObject([{ run: 'r-1', code: 'INTERNAL', why: 'the variable TABLE_NAME is not set' }]);
   });

@@ -12,7 +12,7 @@ const value = JSON.stringify({ repository: '1296269', run: '5d41402abc4b2a76b971
 let aws: ScriptedEndpoint;
 
 beforeAll(async () => {
-  aws = await scriptedEndpoint(({ operation, input }) => ({ body: answerOf(operation, input) }));
+  aws = await scriptedEndpoint(({ operation, input }) => ({ body: responseFor(operation, input) }));
   for (const [name, variable] of Object.entries({
     AWS_ENDPOINT_URL: aws.url,
     AWS_REGION: 'us-east-1',
@@ -31,7 +31,7 @@ afterAll(async () => {
 });
 
 /** The SQS client verifies the message digest in the response. */
-function answerOf(operation: string, input: Record<string, unknown>): object {
+function responseFor(operation: string, input: Record<string, unknown>): object {
   if (operation === 'GetSecretValue') return { SecretString: JSON.stringify({ botToken, signingSecret }) };
   if (operation === 'SendMessage') return { MessageId: 'm-1', MD5OfMessageBody: createHash('md5').update(String(input['MessageBody'])).digest('hex') };
   return {};

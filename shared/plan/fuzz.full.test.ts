@@ -31,7 +31,7 @@ changes:
 `;
 
 /** Any input must yield a plan, or problems with known codes and positions inside the file. */
-function judge(input: string | Uint8Array): void {
+function expectValidResult(input: string | Uint8Array): void {
   const { plan, problems } = readPlan(input, 'f', sampleRegistry);
 
   expect(plan === undefined).toBe(problems.length > 0);
@@ -52,14 +52,14 @@ function judge(input: string | Uint8Array): void {
 
 describe('the plan parser', () => {
   it('never throws for arbitrary bytes [SEC-37]', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), judge), { numRuns: 500 });
+    fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), expectValidResult), { numRuns: 500 });
   });
 
   it('never throws for arbitrary YAML punctuation', () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
-    fc.assert(fc.property(yaml, judge), { numRuns: 2000 });
+    fc.assert(fc.property(yaml, expectValidResult), { numRuns: 2000 });
     fc.assert(
-      fc.property(yaml, (text) => judge(`version: 1\nchanges:\n  - id: a\n    adapter: neon\n    op: branch\n    name: ${text}`)),
+      fc.property(yaml, (text) => expectValidResult(`version: 1\nchanges:\n  - id: a\n    adapter: neon\n    op: branch\n    name: ${text}`)),
       { numRuns: 500 },
     );
   });
@@ -89,7 +89,7 @@ describe('the plan parser', () => {
       'from: a',
     ];
     fc.assert(
-      fc.property(damaged(sample, patches), (text) => judge(text)),
+      fc.property(damaged(sample, patches), (text) => expectValidResult(text)),
       { numRuns: 2000 },
     );
   });
@@ -120,7 +120,7 @@ describe('the plan parser', () => {
         const head = { version: 1, providers: { neon: { project: 'p' }, vercel: { project: 'p' } } };
         const db = { id: 'db', adapter: 'neon', op: 'branch' };
         const file = JSON.stringify({ ...head, changes: [db, { id: 'w', adapter: 'vercel', op: 'env', values: { A: text } }] });
-        judge(file);
+        expectValidResult(file);
         const { plan } = readPlan(file, 'f', sampleRegistry);
         if (plan === undefined) return;
         const context = { environment: 'preview', scope: 'pr-1', branch: of, sha: '0123456789', pullRequest: 1 };
@@ -138,9 +138,11 @@ describe('the plan parser', () => {
     const lineKey = fc.constantFrom('id', 'adapter', 'op', 'environments', 'depends_on', 'values', 'target', 'from');
     fc.assert(
       fc.property(place, lineKey, fc.jsonValue({ maxDepth: 4 }), (key, inner, value) => {
-        judge(JSON.stringify({ version: 1, changes: [], [key]: value }));
-        judge(JSON.stringify({ version: 1, changes: [{ id: 'w', adapter: 'vercel', op: 'env', [inner]: value }], providers: { vercel: { project: 'p' } } }));
-        judge(JSON.stringify({ version: 1, changes: [], providers: { vercel: { project: value } } }));
+        expectValidResult(JSON.stringify({ version: 1, changes: [], [key]: value }));
+        expectValidResult(
+          JSON.stringify({ version: 1, changes: [{ id: 'w', adapter: 'vercel', op: 'env', [inner]: value }], providers: { vercel: { project: 'p' } } }),
+        );
+        expectValidResult(JSON.stringify({ version: 1, changes: [], providers: { vercel: { project: value } } }));
       }),
       { numRuns: 500 },
     );

@@ -26,7 +26,7 @@ environments:
 `;
 
 /** Any input must yield a policy, or POLICY_INVALID problems with positions inside the file. */
-function judge(input: string | Uint8Array): void {
+function expectValidResult(input: string | Uint8Array): void {
   const { policy, problems } = readPolicy(input, 'f');
 
   expect(policy === undefined).toBe(problems.length > 0);
@@ -50,14 +50,14 @@ describe('the policy parser', () => {
   });
 
   it('never throws for arbitrary bytes', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), judge), { numRuns: 500 });
+    fc.assert(fc.property(fc.uint8Array({ maxLength: 400 }), expectValidResult), { numRuns: 500 });
   });
 
   it('never throws for arbitrary YAML punctuation', () => {
     const yaml = fc.string({ unit: fc.constantFrom(...'-?:,[]{}#&*!|>\'"%@`<>=~ \n\t\\$ab01.ø'), maxLength: 120 });
-    fc.assert(fc.property(yaml, judge), { numRuns: 1000 });
+    fc.assert(fc.property(yaml, expectValidResult), { numRuns: 1000 });
     fc.assert(
-      fc.property(yaml, (text) => judge(`version: 1\nenvironments:\n  production:\n    approvers: ${text}`)),
+      fc.property(yaml, (text) => expectValidResult(`version: 1\nenvironments:\n  production:\n    approvers: ${text}`)),
       { numRuns: 500 },
     );
   });
@@ -65,7 +65,7 @@ describe('the policy parser', () => {
   it('never throws for a policy with a part cut out, doubled, moved or replaced', () => {
     const patches = ['', 'null', '{}', '[]', '- ', ': ', '*block', '&b ', '"', '\n', '  ', '\t', '1e999', '!!str ', '__proto__: x', 'production', '/'];
     fc.assert(
-      fc.property(damaged(sample, patches), (text) => judge(text)),
+      fc.property(damaged(sample, patches), (text) => expectValidResult(text)),
       { numRuns: 2000 },
     );
   });
@@ -75,11 +75,11 @@ describe('the policy parser', () => {
     const key = fc.constantFrom('protected', 'approvers', 'expires', 'secrets', 'providers', 'http_hosts', 'from');
     fc.assert(
       fc.property(place, key, fc.jsonValue({ maxDepth: 4 }), (top, inner, value) => {
-        judge(JSON.stringify({ version: 1, [top]: value }));
-        judge(JSON.stringify({ version: 1, environments: { production: { [inner]: value } } }));
-        judge(JSON.stringify({ version: 1, environments: { production: { approvers: [{ github: 'ada', aws: value }] } } }));
-        judge(JSON.stringify({ version: 1, plans: [{ name: 'main', path: 'a.yaml', events: { push: value } }] }));
-        judge(JSON.stringify({ version: 1, plans: [{ name: value, path: value }] }));
+        expectValidResult(JSON.stringify({ version: 1, [top]: value }));
+        expectValidResult(JSON.stringify({ version: 1, environments: { production: { [inner]: value } } }));
+        expectValidResult(JSON.stringify({ version: 1, environments: { production: { approvers: [{ github: 'ada', aws: value }] } } }));
+        expectValidResult(JSON.stringify({ version: 1, plans: [{ name: 'main', path: 'a.yaml', events: { push: value } }] }));
+        expectValidResult(JSON.stringify({ version: 1, plans: [{ name: value, path: value }] }));
       }),
       { numRuns: 500 },
     );

@@ -34,9 +34,9 @@ const whole = {
   },
 };
 
-function places(value: unknown, path: readonly (string | number)[] = []): (readonly (string | number)[])[] {
+function allPaths(value: unknown, path: readonly (string | number)[] = []): (readonly (string | number)[])[] {
   const inside = Array.isArray(value) ? [...value.entries()] : typeof value === 'object' && value !== null ? Object.entries(value) : [];
-  return [path, ...inside.flatMap(([key, item]) => places(item, [...path, key]))];
+  return [path, ...inside.flatMap(([key, item]) => allPaths(item, [...path, key]))];
 }
 
 function withAt(value: unknown, [step, ...rest]: readonly (string | number)[], wanted: unknown): unknown {
@@ -76,7 +76,7 @@ describe('the JSON Schema of the policy file', () => {
 
   it('agrees with the parser for any value at any path', () => {
     const values = [null, true, 7, '', 'text', '@', '/a/../b.yaml', 'env://A', '12h', [], ['x', 'x y'], {}, { else: 1 }, [{}]];
-    const judged = places(whole).flatMap((path) => values.map((value) => ({ path, value, file: withAt(whole, path, value) })));
+    const judged = allPaths(whole).flatMap((path) => values.map((value) => ({ path, value, file: withAt(whole, path, value) })));
     const verdicts = judged.map(({ path, value, file }) => ({
       at: `${path.join('.')} = ${JSON.stringify(value)}`,
       reader: policySchema.safeParse(file).success,

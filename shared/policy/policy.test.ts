@@ -201,8 +201,8 @@ describe('recheck after approval (R4.16)', () => {
     ['recheck: true, ci_only: false', true],
     ['recheck: true, ci_only: true', true],
     ['recheck: false, ci_only: true', false],
-  ])('with { %s }: %s', (said, wanted) => {
-    expect(requiresRecheck(policyFrom(`environments: { production: { ${said} } }`), ['production'])).toBe(wanted);
+  ])('with { %s }: %s', (settings, wanted) => {
+    expect(requiresRecheck(policyFrom(`environments: { production: { ${settings} } }`), ['production'])).toBe(wanted);
   });
 
   it('applies if any of the run’s environments requires it', () => {

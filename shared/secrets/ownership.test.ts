@@ -18,6 +18,6 @@ test.each([
   ['//lockkeeper/production/KEY', 'forbidden'],
   ['lockkeeper-2/preview/KEY', 'outside'],
   ['app/key', 'outside'],
-])('%s is %s to a preview', (name, standing) => {
-  expect(secretOwnership(name, 'lockkeeper', 'preview')).toBe(standing);
+])('%s is %s to a preview', (name, ownership) => {
+  expect(secretOwnership(name, 'lockkeeper', 'preview')).toBe(ownership);
 });

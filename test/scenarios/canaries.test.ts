@@ -3,10 +3,10 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Tally, tallyText } from '../support/canaries/search.ts';
 import { canaries } from '../support/canaries/values.ts';
 import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
+import type { ScenarioFixture } from './fixture.ts';
 import { playForLeaks } from './play.ts';
 import { scenarioFiles } from './run-files.ts';
 import { readScenario } from './scenario.ts';
-import type { Stage } from './stage.ts';
 import { withCanaries, withCanariesInStacks } from './with-canaries.ts';
 
 let cloud: ClockedCloud;
@@ -30,28 +30,28 @@ const scenarios = scenarioFiles().flatMap((file, number) => {
 
 it.each(scenarios)('$file leaks no canary (I1, R1.103, R1.104)', async ({ scenario }) => {
   const written = new Set<string>();
-  const { leaks, stage } = await playForLeaks(cloud, scenario, tally);
-  for (const { body } of stage.house.sim.requests({ provider: 'vercel' })) for (const { name } of canaries) if (body.includes(`"${name}"`)) written.add(name);
+  const { leaks, fixture } = await playForLeaks(cloud, scenario, tally);
+  for (const { body } of fixture.house.sim.requests({ provider: 'vercel' })) for (const { name } of canaries) if (body.includes(`"${name}"`)) written.add(name);
   played += 1;
-  if (everything(stage).some((text) => /refused .{0,40}\[REDACTED\]/.test(text))) quoting += 1;
+  if (everything(fixture).some((text) => /refused .{0,40}\[REDACTED\]/.test(text))) quoting += 1;
   if (written.size === canaries.length) carried += 1;
   expect(leaks).toEqual([]);
 });
 
 /** One scenario per stack outcome, because each outcome stores and shows different data. */
 const stacks = scenarioFiles().flatMap((file) => {
-  const scenario = /^stacks\/(killed|removal-asked|secrets|state-moved)/.test(file) && withCanariesInStacks(readScenario(join(import.meta.dirname, file)));
+  const scenario = /^stacks\/(killed|removal-approved|secrets|state-changed)/.test(file) && withCanariesInStacks(readScenario(join(import.meta.dirname, file)));
   return scenario ? [{ file, scenario }] : [];
 });
 
 it.each(stacks)('$file leaks no canary through a tool’s variables, state, plan or output (I1)', async ({ scenario }) => {
-  const { leaks, stage } = await playForLeaks(cloud, scenario, tally);
-  const given = stage.house.stacks.runner.began.flatMap(({ work }) => Object.keys(work.variables));
+  const { leaks, fixture } = await playForLeaks(cloud, scenario, tally);
+  const given = fixture.house.stacks.runner.began.flatMap(({ work }) => Object.keys(work.variables));
   expect(canaries.filter(({ name }) => !given.includes(name))).toEqual([]);
   expect(leaks).toEqual([]);
 });
 
-const everything = (stage: Stage): string[] => stage.house.bucket.keys().flatMap((key) => stage.house.bucket.bodies(key));
+const everything = (fixture: ScenarioFixture): string[] => fixture.house.bucket.keys().flatMap((key) => fixture.house.bucket.bodies(key));
 
 it('most scenarios sent the canaries to Vercel, and every sink was searched (I1)', () => {
   expect(played).toBeGreaterThanOrEqual(50);

@@ -3,7 +3,7 @@ import type { Scenario } from './scenario.ts';
 
 type CodeOr = string | { readonly code?: string | null | undefined } | null | undefined;
 
-const codeOf = (said: CodeOr): (string | null | undefined)[] => [typeof said === 'object' ? said?.code : said];
+const codeOf = (expected: CodeOr): (string | null | undefined)[] => [typeof expected === 'object' ? expected?.code : expected];
 
 /** Every code that a scenario expects: of a command, a run, a line, or a warning. */
 export function codesIn(scenario: Scenario): string[] {

@@ -9,7 +9,7 @@ import type { Item } from '../../shared/ports/table.ts';
 import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';
 import { scopePartition } from '../../shared/table/keys.ts';
 import { stillSealed } from '../support/ports/still-sealed.ts';
-import { type Stage, settle } from './stage.ts';
+import { drainQueues, type ScenarioFixture } from './fixture.ts';
 
 const isLedger = (item: Item): boolean => item.sk.startsWith('LEDGER#');
 const entriesIn = (items: readonly Item[]): Entry[] => items.filter(isLedger).flatMap((item) => item['entries'] as Entry[]);
@@ -22,7 +22,7 @@ export interface Snapshot {
   readonly ledger: string;
 }
 
-export function snapshot({ house }: Stage): Snapshot {
+export function snapshot({ house }: ScenarioFixture): Snapshot {
   const { neon, vercel, clerk, rest } = house.sim.state();
   const branches = neon.projects.flatMap((project) => project.branches.map(({ updatedAt: _, readyAt: __, ...branch }) => branch));
   const resources = [...branches, ...vercel.projects.flatMap(({ variables }) => variables), ...clerk.redirects];
@@ -39,7 +39,7 @@ export function snapshot({ house }: Stage): Snapshot {
 }
 
 /** I5: unmanaged resources are unchanged. */
-export function touched(was: Snapshot, is: Snapshot): string[] {
+export function unmanagedChanges(was: Snapshot, is: Snapshot): string[] {
   return [...was.resources].flatMap(([id, before]) => {
     if (was.managed.has(id) || is.managed.has(id)) return [];
     const now = is.resources.get(id);
@@ -50,7 +50,7 @@ export function touched(was: Snapshot, is: Snapshot): string[] {
 }
 
 /** I6: every receipt chain parses and has no gap. Skipped if the scenario tampers with receipts. */
-export async function brokenChains({ house }: Stage, tampered: boolean): Promise<string[]> {
+export async function brokenChains({ house }: ScenarioFixture, tampered: boolean): Promise<string[]> {
   if (tampered) return [];
   const keys = house.bucket.keys().filter((key) => /^receipts\/.*\/latest\.json$/.test(key));
   const found = await Promise.all(keys.map((key) => verifyChain(house.bucket.objects, key.replace(/^receipts\//, '').replace(/\/latest\.json$/, ''))));
@@ -58,11 +58,11 @@ export async function brokenChains({ house }: Stage, tampered: boolean): Promise
 }
 
 /** Once idle, no lease, work item or intent remains, and claims match ledger entries. */
-export function untidy({ house }: Stage): string[] {
+export function leftoverState({ house }: ScenarioFixture): string[] {
   const items = house.memory.items();
   const runs = items.filter((item) => item['item'] === 'run') as unknown as Run[];
-  const moving = runs.filter(({ phase }) => phase !== 'done' && phase !== 'waiting' && phase !== 'awaiting');
-  if (moving.length > 0) return moving.map(({ id, phase }) => `I11: run ${id} is stuck in phase ${phase}`);
+  const active = runs.filter(({ phase }) => phase !== 'done' && phase !== 'waiting' && phase !== 'awaiting');
+  if (active.length > 0) return active.map(({ id, phase }) => `I11: run ${id} is stuck in phase ${phase}`);
   const done = new Set(runs.filter(({ phase }) => phase === 'done').map(({ id }) => `RUN#${id}`));
   const held = items.filter((item) => item.sk === 'LEASE' && item['released'] !== true && runs.some(({ id }) => id === item['holder']));
   const sealed = new Set(stillSealed(items));
@@ -86,7 +86,7 @@ export function untidy({ house }: Stage): string[] {
 }
 
 /** R1.61, R1.82: after any apply, no resource listed in a line's result is an orphan. */
-export function forsaken({ house }: Stage, run: Run | undefined): string[] {
+export function wrongOrphans({ house }: ScenarioFixture, run: Run | undefined): string[] {
   if (run?.phase !== 'done' || run.kind !== 'apply') return [];
   const items = house.memory.items();
   const lines = items.filter((item) => item.pk === `RUN#${run.id}` && item.sk.startsWith('LINE#')) as unknown as RunLine[];
@@ -102,21 +102,21 @@ export function forsaken({ house }: Stage, run: Run | undefined): string[] {
 }
 
 /** I10: the last webhook and the last messages, delivered once more, change nothing. */
-export async function changedByReplay(stage: Stage, sentBefore: number): Promise<string[]> {
-  const { house } = stage;
-  const was = snapshot(stage);
+export async function changedByReplay(fixture: ScenarioFixture, sentBefore: number): Promise<string[]> {
+  const { house } = fixture;
+  const was = snapshot(fixture);
   const runs = () => JSON.stringify(house.runs().map(({ id, phase, outcome, round }) => [id, phase, outcome, round]));
-  const stood = runs();
+  const runsBefore = runs();
   const writes = house.sim.writes().length - house.sim.writes({ provider: 'github' }).length - house.sim.writes({ provider: 'slack' }).length;
-  for (const mail of house.queues.sent.slice(sentBefore).slice(-4)) house.queues.deliver(mail);
-  if (stage.last) await house.webhook(stage.last.hook, stage.last.delivery);
-  if (stage.lastClick) await house.click(stage.lastClick);
-  await settle(stage, {});
-  const is = snapshot(stage);
+  for (const message of house.queues.sent.slice(sentBefore).slice(-4)) house.queues.deliver(message);
+  if (fixture.last) await house.webhook(fixture.last.hook, fixture.last.delivery);
+  if (fixture.lastClick) await house.click(fixture.lastClick);
+  await drainQueues(fixture, {});
+  const is = snapshot(fixture);
   const wrote = house.sim.writes().length - house.sim.writes({ provider: 'github' }).length - house.sim.writes({ provider: 'slack' }).length - writes;
   return [
     ...(wrote > 0 ? [`I10: delivered again, a message wrote ${wrote} times to a provider`] : []),
     ...(is.ledger === was.ledger ? [] : [`I10: delivered again, a message changed the ledger: ${was.ledger} → ${is.ledger}`]),
-    ...(runs() === stood ? [] : [`I10: delivered again, a message changed a run: ${stood} → ${runs()}`]),
+    ...(runs() === runsBefore ? [] : [`I10: delivered again, a message changed a run: ${runsBefore} → ${runs()}`]),
   ];
 }

@@ -3,19 +3,19 @@ import type { Item } from '../../shared/ports/table.ts';
 import { openSearch, type Tally } from '../support/canaries/search.ts';
 import { canaries } from '../support/canaries/values.ts';
 import { credentials, foundSecrets, plantedSecrets } from './canaries.ts';
+import type { ScenarioFixture } from './fixture.ts';
 import type { Step } from './scenario.ts';
-import type { Stage } from './stage.ts';
 
 const shortest = 5;
 
 /** Creates an incremental leak search. It includes every table write unless the step opts out. `tally` counts the bytes searched. */
-export function leakScan(stage: Stage, tally?: Tally): (step?: Pick<Step, 'except'>) => string[] {
-  const { house } = stage;
+export function leakScan(fixture: ScenarioFixture, tally?: Tally): (step?: Pick<Step, 'except'>) => string[] {
+  const { house } = fixture;
   const search = openSearch(tally);
   const known = new Set<string>();
   const read = { sent: 0, log: 0, machine: 0, printed: 0, requests: 0, written: 0 };
   const versions = new Map<string, number>();
-  for (const [name, value] of [...credentials, ...plantedSecrets, ...foundSecrets, ...Object.entries(stage.scenario.secrets ?? {})]) learn(name, value);
+  for (const [name, value] of [...credentials, ...plantedSecrets, ...foundSecrets, ...Object.entries(fixture.scenario.secrets ?? {})]) learn(name, value);
   for (const { name, value, isWord } of canaries) if (!isWord) learn(name, value);
 
   function learn(name: string, value: string | null): void {
@@ -51,7 +51,7 @@ export function leakScan(stage: Stage, tally?: Tally): (step?: Pick<Step, 'excep
       queues: take(house.queues.sent, 'sent'),
       'state machine': take(house.machineInputs, 'machine'),
       log: take(house.log, 'log'),
-      terminal: take(stage.printed, 'printed'),
+      terminal: take(fixture.printed, 'printed'),
       Slack: [JSON.stringify(house.sim.state().slack)],
       GitHub: github.map(({ path, query, body }) => `${path}?${query}\n${body}`),
     };

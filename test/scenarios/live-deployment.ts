@@ -1,8 +1,8 @@
 import type { Expectation } from './expectation.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioFixture } from './fixture.ts';
 
 /** What serves production at the fake Vercel. */
-export function liveDeployment({ house }: Stage): Expectation['live'] {
+export function liveDeployment({ house }: ScenarioFixture): Expectation['live'] {
   const { vercel, github } = house.sim.state();
   const [project] = vercel.projects;
   const live = project?.deployments.find(({ id }) => id === project.live);

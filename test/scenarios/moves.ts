@@ -1,10 +1,10 @@
 /** All step kinds by name. */
 import type { Move } from './move.ts';
-import { code } from './moves/code.ts';
 import { command } from './moves/command.ts';
 import { dashboard } from './moves/dashboard.ts';
+import { external } from './moves/external.ts';
+import { code } from './moves/github.ts';
 import { slack } from './moves/slack.ts';
 import { time } from './moves/time.ts';
-import { world } from './moves/world.ts';
 
-export const moves: Readonly<Record<string, Move>> = { ...code, ...world, ...time, ...command, ...slack, ...dashboard };
+export const moves: Readonly<Record<string, Move>> = { ...code, ...external, ...time, ...command, ...slack, ...dashboard };

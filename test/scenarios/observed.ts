@@ -8,16 +8,16 @@ import type { Run } from '../../shared/model/run/run.ts';
 import { runScope } from '../../shared/model/run/run-scope.ts';
 import { readLedger } from '../../shared/store/ledger/ledger-line.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
-import { askedDigests, type Outcome, type Stage } from './stage.ts';
+import { type Outcome, requestedDigests, type ScenarioFixture } from './fixture.ts';
 
-export interface Before {
+export interface Baseline {
   readonly versions: ReadonlyMap<string, string>;
   /** Number of the last request the cloud had seen. */
   readonly request: number;
   readonly logged: number;
 }
 
-export function before({ house }: Stage): Before {
+export function takeBaseline({ house }: ScenarioFixture): Baseline {
   return {
     versions: new Map(house.runs().map((run) => [run.id, run.version])),
     request: house.sim.requests().at(-1)?.at ?? 0,
@@ -44,8 +44,8 @@ export interface Observed {
 
 const isRead = ({ method }: LoggedRequest): boolean => method === 'GET' || method === 'HEAD';
 
-export async function observed(stage: Stage, outcome: Outcome, was: Before): Promise<Observed> {
-  const { house } = stage;
+export async function observeStep(fixture: ScenarioFixture, outcome: Outcome, was: Baseline): Promise<Observed> {
+  const { house } = fixture;
   const runs = house.runs().filter((run) => was.versions.get(run.id) !== run.version);
   const run = runs.at(-1);
   const requests = house.sim.requests({ since: was.request }).filter(({ provider }) => provider !== 'github' && provider !== 'slack');
@@ -63,7 +63,7 @@ export async function observed(stage: Stage, outcome: Outcome, was: Before): Pro
         entries.toSorted((a, b) => (a.sequence < b.sequence ? -1 : 1)).map((entry) => `${entry.createdBy} ${entry.key}`),
       ]),
     ),
-    ...(run ? askedBy(stage, run.id) : { questions: 0, stale: [] }),
+    ...(run ? approvalHistory(fixture, run.id) : { questions: 0, stale: [] }),
     log: house.log.slice(was.logged).join('\n'),
     runLog: JSON.stringify(run ? [...(await readLog(house.memory, run.id)), ...(await house.lines(run.id)).map(({ result }) => result)] : []),
   };
@@ -72,9 +72,9 @@ export async function observed(stage: Stage, outcome: Outcome, was: Before): Pro
 /** The public fields of `plan.stale`, in output order. */
 const staleFields = ['step', 'cause', 'approved', 'replanned', 'differs', 'moved'] as const;
 
-function askedBy(stage: Stage, run: string): Pick<Observed, 'questions' | 'stale'> {
-  const items = stage.house.memory.items();
-  const digests = askedDigests(stage);
+function approvalHistory(fixture: ScenarioFixture, run: string): Pick<Observed, 'questions' | 'stale'> {
+  const items = fixture.house.memory.items();
+  const digests = requestedDigests(fixture);
   const named = (text: string): string => digests.reduce((rest, digest, at) => rest.replaceAll(digest, `#${at + 1}`), text);
   const stops = items.filter(({ pk, sk }) => pk === `RUN#${run}` && sk.startsWith('STALE#')).toSorted((a, b) => Number(a['round']) - Number(b['round']));
   return {
@@ -83,10 +83,10 @@ function askedBy(stage: Stage, run: string): Pick<Observed, 'questions' | 'stale
   };
 }
 
-export const standsAs = (run: Run | undefined): string | undefined => (run?.phase === 'done' || run?.phase === 'waiting' ? run.outcome : run?.phase);
+export const runStatus = (run: Run | undefined): string | undefined => (run?.phase === 'done' || run?.phase === 'waiting' ? run.outcome : run?.phase);
 
 /** Excludes seeded resources. */
-export function holdings({ house }: Stage) {
+export function providerResources({ house }: ScenarioFixture) {
   const { neon, vercel, clerk, rest } = house.sim.state();
   const seeded = new Set(['kQ8sLw2mZx4Tn6Vb']);
   return {
@@ -114,11 +114,11 @@ function objectOf(path: string, { id, token: _token, ...body }: Record<string, u
 }
 
 /** The latest comment and check for the run or current pull request. A pushed commit uses the most recently merged pull request. */
-export function surfaces({ house, pulls, on }: Stage, run: Run | undefined) {
+export function githubOutput({ house, pulls, on }: ScenarioFixture, run: Run | undefined) {
   const [repository] = house.sim.state().github.repositories;
   // Comments and button clicks can get a reply without starting a run.
-  const atHand = run ? run.pullRequest : pulls.get(on)?.number;
-  const pull = atHand || repository?.pulls.findLast(({ merged }) => merged)?.number;
+  const current = run ? run.pullRequest : pulls.get(on)?.number;
+  const pull = current || repository?.pulls.findLast(({ merged }) => merged)?.number;
   const sha = run?.commit ?? pulls.get(on)?.sha;
   const check = repository?.checks.findLast((one) => one.sha === sha && (run === undefined || one.externalId === run.id));
   return {
@@ -130,7 +130,7 @@ export function surfaces({ house, pulls, on }: Stage, run: Run | undefined) {
 export const textOfLine = ({ problem }: LineReport): string => `${problem?.message ?? ''} ${problem?.hint ?? ''}`;
 
 /** The newest card, the number of cards, thread replies and the last ephemeral message. */
-export function inSlack({ house }: Stage) {
+export function slackOutput({ house }: ScenarioFixture) {
   const { channels, whispers } = house.sim.state().slack;
   const messages = channels.flatMap((channel) => channel.messages);
   const cards = messages.filter(({ thread }) => thread === undefined);

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { always } from '../../shared/ports/condition.ts';
 import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
-import { brokenChains, changedByReplay, snapshot, touched, untidy } from './invariants.ts';
+import { createFixture, type ScenarioFixture } from './fixture.ts';
+import { brokenChains, changedByReplay, leftoverState, snapshot, unmanagedChanges } from './invariants.ts';
 import { leakScan } from './leaks.ts';
 import { moves } from './moves.ts';
 import { play } from './play.ts';
 import { readScenario, type Scenario, type Step } from './scenario.ts';
-import { openStage, type Stage } from './stage.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {
@@ -33,21 +33,21 @@ function scenarioOf(steps: string, more = ''): Scenario {
 }
 
 /** A fixture with one applied pull request. */
-async function applied(): Promise<Stage> {
-  const stage = openStage(cloud, scenarioOf('  - open: feat'));
-  await moves['open']?.perform(stage, 'feat' as never, {} as Step);
-  return stage;
+async function applied(): Promise<ScenarioFixture> {
+  const fixture = createFixture(cloud, scenarioOf('  - open: feat'));
+  await moves['open']?.perform(fixture, 'feat' as never, {} as Step);
+  return fixture;
 }
 
 describe('a failing scenario', () => {
   it('lists each difference and the report', async () => {
     const wrong = scenarioOf('  - open: feat\n    expect: { status: failed, lines: { cb: unchanged }, writes: 7, clerk: [] }');
-    const said = await play(cloud, wrong).catch((error: Error) => error.message);
-    expect(said).toContain('status: expected "failed", was "complete"');
-    expect(said).toContain('lines.cb.status: expected "unchanged", was "applied"');
-    expect(said).toContain('writes: expected 7, was 1: POST /redirect_urls');
-    expect(said).toContain('clerk: expected 0 of them');
-    expect(said).toContain('The report of its apply: complete');
+    const message = await play(cloud, wrong).catch((error: Error) => error.message);
+    expect(message).toContain('status: expected "failed", was "complete"');
+    expect(message).toContain('lines.cb.status: expected "unchanged", was "applied"');
+    expect(message).toContain('writes: expected 7, was 1: POST /redirect_urls');
+    expect(message).toContain('clerk: expected 0 of them');
+    expect(message).toContain('The report of its apply: complete');
   });
 
   it('includes one whose fault or concurrent steps never trigger', async () => {
@@ -66,22 +66,22 @@ describe('a failing scenario', () => {
 
 describe('the invariant checks', () => {
   it('I1: detect an encoded canary in the log', async () => {
-    const stage = await applied();
-    const scan = leakScan(stage);
+    const fixture = await applied();
+    const scan = leakScan(fixture);
     expect(scan()).toEqual([]);
-    const logged = stage.house.log as string[];
+    const logged = fixture.house.log as string[];
     logged.push(`{"message":"${Buffer.from('canary-stripe-4a6c8e0b2d').toString('base64')}"}`);
     expect(scan()).toEqual([expect.stringMatching(/^I1: .*STRIPE_KEY is in the log$/)]);
   });
 
   it('I1: detect a canary in a deleted table item, unless the step opts out', async () => {
-    const stage = await applied();
-    const scan = leakScan(stage);
+    const fixture = await applied();
+    const scan = leakScan(fixture);
     expect(scan()).toEqual([]);
     const writeAndForget = async () => {
       const key = { pk: 'RUN#x', sk: 'LINE#x' };
-      await stage.house.memory.table.write(key, { put: { seen: new Set(['canary-stripe-4a6c8e0b2d']) } }, always);
-      await stage.house.memory.table.write(key, { delete: true }, always);
+      await fixture.house.memory.table.write(key, { put: { seen: new Set(['canary-stripe-4a6c8e0b2d']) } }, always);
+      await fixture.house.memory.table.write(key, { delete: true }, always);
     };
     await writeAndForget();
     expect(scan()).toEqual([expect.stringMatching(/^I1: .*STRIPE_KEY is in the table writes$/)]);
@@ -90,37 +90,37 @@ describe('the invariant checks', () => {
   });
 
   it('I5: detect a deleted or changed unmanaged resource', async () => {
-    const stage = await applied();
-    const before = snapshot(stage);
-    stage.house.sim.control.edit('clerk.delete', { url: 'https://storefront.acme.example/sso-callback' });
-    stage.house.sim.control.edit('vercel.set', { key: 'NEXT_PUBLIC_SITE_NAME', value: 'other' });
-    expect(touched(before, snapshot(stage))).toEqual([expect.stringContaining('was changed'), expect.stringContaining('is gone')]);
+    const fixture = await applied();
+    const before = snapshot(fixture);
+    fixture.house.sim.control.edit('clerk.delete', { url: 'https://storefront.acme.example/sso-callback' });
+    fixture.house.sim.control.edit('vercel.set', { key: 'NEXT_PUBLIC_SITE_NAME', value: 'other' });
+    expect(unmanagedChanges(before, snapshot(fixture))).toEqual([expect.stringContaining('was changed'), expect.stringContaining('is gone')]);
   });
 
   it('I6: detect a broken receipt chain', async () => {
-    const stage = await applied();
-    expect(await brokenChains(stage, false)).toEqual([]);
-    await moves['tamper']?.perform(stage, { previous: 'a digest of something else' } as never, {} as Step);
-    expect(await brokenChains(stage, false)).toEqual([expect.stringContaining('I6')]);
+    const fixture = await applied();
+    expect(await brokenChains(fixture, false)).toEqual([]);
+    await moves['tamper']?.perform(fixture, { previous: 'a digest of something else' } as never, {} as Step);
+    expect(await brokenChains(fixture, false)).toEqual([expect.stringContaining('I6')]);
   });
 
   it('I10: detect a redelivery that has an effect', async () => {
-    const stage = await applied();
-    await moves['push']?.perform(stage, true as never, { unheard: true } as Step);
-    const sent = stage.house.queues.sent.length;
-    await stage.house.webhook(stage.house.sim.control.webhook('pull_request.synchronize', { number: 1, before: '0'.repeat(40) }));
-    while (stage.house.queues.take());
-    expect(await changedByReplay(stage, sent)).toEqual([expect.stringContaining('changed a run')]);
+    const fixture = await applied();
+    await moves['push']?.perform(fixture, true as never, { unheard: true } as Step);
+    const sent = fixture.house.queues.sent.length;
+    await fixture.house.webhook(fixture.house.sim.control.webhook('pull_request.synchronize', { number: 1, before: '0'.repeat(40) }));
+    while (fixture.house.queues.take());
+    expect(await changedByReplay(fixture, sent)).toEqual([expect.stringContaining('changed a run')]);
   });
 
   it('P4: detect a claim without an entry and an unreleased lease', async () => {
-    const stage = await applied();
-    expect(untidy(stage)).toEqual([]);
-    const entry = stage.house.memory.items().find((item) => item.sk === 'LEDGER#cb');
-    const lease = stage.house.memory.items().find((item) => item.sk === 'LEASE');
-    if (!entry || !lease) throw new Error('an applied stage has both');
-    await stage.house.memory.table.write(entry, { set: { entries: [] } }, { is: 'always' });
-    await stage.house.memory.table.write(lease, { remove: ['released'] }, { is: 'always' });
-    expect(untidy(stage)).toEqual([expect.stringContaining('not released'), expect.stringContaining('a claim without an entry')]);
+    const fixture = await applied();
+    expect(leftoverState(fixture)).toEqual([]);
+    const entry = fixture.house.memory.items().find((item) => item.sk === 'LEDGER#cb');
+    const lease = fixture.house.memory.items().find((item) => item.sk === 'LEASE');
+    if (!entry || !lease) throw new Error('an applied fixture has both');
+    await fixture.house.memory.table.write(entry, { set: { entries: [] } }, { is: 'always' });
+    await fixture.house.memory.table.write(lease, { remove: ['released'] }, { is: 'always' });
+    expect(leftoverState(fixture)).toEqual([expect.stringContaining('not released'), expect.stringContaining('a claim without an entry')]);
   });
 });

@@ -6,105 +6,108 @@ import { retryRun } from '../../shared/lifecycle/control/retry.ts';
 import type { Tally } from '../support/canaries/search.ts';
 import type { ClockedCloud } from '../support/house/cloud.ts';
 import type { TableCall } from '../support/ports/memory-table.ts';
-import { brokenChains, changedByReplay, forsaken, type Snapshot, snapshot, touched, untidy } from './invariants.ts';
-import { judge } from './judge.ts';
+import { checkExpectation } from './check-expectation.ts';
+import { createFixture, type Outcome, type ScenarioFixture } from './fixture.ts';
+import { brokenChains, changedByReplay, leftoverState, type Snapshot, snapshot, unmanagedChanges, wrongOrphans } from './invariants.ts';
 import { leakScan } from './leaks.ts';
 import { moves } from './moves.ts';
-import { before, type Observed, observed } from './observed.ts';
+import { type Observed, observeStep, takeBaseline } from './observed.ts';
 import { type Meanwhile, moveOf, type Scenario, type Step } from './scenario.ts';
-import { type Outcome, openStage, type Stage } from './stage.ts';
 
 /** @throws Error with the first failing step's differences and run report. */
 export async function play(cloud: ClockedCloud, scenario: Scenario): Promise<void> {
-  const stage = openStage(cloud, scenario);
-  const leaks = leakScan(stage);
+  const fixture = createFixture(cloud, scenario);
+  const leaks = leakScan(fixture);
   let last: Observed | undefined;
   for (const [index, step] of scenario.steps.entries()) {
-    const sent = stage.house.queues.sent.length;
-    const { seen, wrong } = await playStep(stage, step);
-    const problems = [...wrong, ...(await invariants(stage, step, sent)), ...leaks(step)];
-    if (problems.length > 0) throw new Error(failureText(index, step, problems, seen, stage));
+    const sent = fixture.house.queues.sent.length;
+    const { seen, wrong } = await playStep(fixture, step);
+    const problems = [...wrong, ...(await invariants(fixture, step, sent)), ...leaks(step)];
+    if (problems.length > 0) throw new Error(failureText(index, step, problems, seen, fixture));
     if (seen.run) last = seen;
   }
   if (scenario.steps.some((step) => step.except?.again)) return;
-  const problems = await wroteAgain(stage, last);
-  if (problems.length > 0) throw new Error(`A second apply was not a no-op:\n  ${problems.join('\n  ')}\n${storyOf(stage)}`);
+  const problems = await checkSecondApply(fixture, last);
+  if (problems.length > 0) throw new Error(`A second apply was not a no-op:\n  ${problems.join('\n  ')}\n${logTail(fixture)}`);
 }
 
 /** Runs a scenario only to search for leaks. Ignores expectations and stops at the first step that throws. */
-export async function playForLeaks(cloud: ClockedCloud, scenario: Scenario, tally: Tally): Promise<{ leaks: string[]; stage: Stage }> {
-  const stage = openStage(cloud, scenario);
-  const scan = leakScan(stage, tally);
+export async function playForLeaks(cloud: ClockedCloud, scenario: Scenario, tally: Tally): Promise<{ leaks: string[]; fixture: ScenarioFixture }> {
+  const fixture = createFixture(cloud, scenario);
+  const scan = leakScan(fixture, tally);
   const leaks: string[] = [];
   for (const [index, step] of scenario.steps.entries()) {
-    const made = await playStep(stage, step).catch(() => undefined);
+    const made = await playStep(fixture, step).catch(() => undefined);
     leaks.push(...scan(step).map((leak) => `step ${index + 1}: ${leak}`));
     if (!made) break;
   }
-  return { leaks, stage };
+  return { leaks, fixture };
 }
 
-async function playStep(stage: Stage, step: Step): Promise<{ seen: Observed; wrong: readonly string[] }> {
-  const { house } = stage;
-  if (step.on !== undefined) stage.on = step.on;
+async function playStep(fixture: ScenarioFixture, step: Step): Promise<{ seen: Observed; wrong: readonly string[] }> {
+  const { house } = fixture;
+  if (step.on !== undefined) fixture.on = step.on;
   const rules = (step.chaos ?? []).map((rule) => house.sim.control.rule(rule));
-  if (step.fault) planFate(stage, step.fault);
-  if (step.down) failStore(stage, step.down);
-  const was = before(stage);
-  const stood = snapshot(stage);
+  if (step.fault) injectFault(fixture, step.fault);
+  if (step.down) failStore(fixture, step.down);
+  const was = takeBaseline(fixture);
+  const previous = snapshot(fixture);
   const nested: string[] = [];
-  const restore = step.meanwhile ? intercept(stage, step.meanwhile, nested) : undefined;
-  const outcome = await perform(stage, step);
+  const restore = step.meanwhile ? intercept(fixture, step.meanwhile, nested) : undefined;
+  const outcome = await perform(fixture, step);
   restore?.();
   const idle = house.sim.control.clear(rules).map((rule) => `the chaos rule matched no request: ${JSON.stringify(rule)}`);
   if (step.down) for (const { faults } of [house.memory, house.bucket, house.queues]) faults.clear();
-  const seen = await observed(stage, outcome, was);
+  const seen = await observeStep(fixture, outcome, was);
   const unmet = step.fault && !step.unheard && house.fates.met() === undefined ? ['the injected fault was never triggered'] : [];
-  const unheld = moveOf(step).name === 'edit' || step.except?.untouched || step.meanwhile ? [] : touched(stood, snapshot(stage));
+  const unmanaged = moveOf(step).name === 'edit' || step.except?.untouched || step.meanwhile ? [] : unmanagedChanges(previous, snapshot(fixture));
   const planned =
     seen.runs.length > 0 && seen.runs.every(({ kind }) => kind === 'plan' || kind === 'drift') && !step.meanwhile
-      ? wroteInPlan(stood, snapshot(stage), seen)
+      ? wroteInPlan(previous, snapshot(fixture), seen)
       : [];
-  const orphaned = step.unheard || step.undelivered ? [] : forsaken(stage, seen.run);
-  return { seen, wrong: [...nested, ...idle, ...unmet, ...unheld, ...planned, ...orphaned, ...(step.expect ? judge(stage, step.expect, seen) : [])] };
+  const orphaned = step.unheard || step.undelivered ? [] : wrongOrphans(fixture, seen.run);
+  return {
+    seen,
+    wrong: [...nested, ...idle, ...unmet, ...unmanaged, ...planned, ...orphaned, ...(step.expect ? checkExpectation(fixture, step.expect, seen) : [])],
+  };
 }
 
 /** I4: a plan, and a scan, write nothing to a provider and nothing to a ledger line. */
-const wroteInPlan = (stood: Snapshot, stands: Snapshot, { writes }: Observed): string[] => [
+const wroteInPlan = (previous: Snapshot, current: Snapshot, { writes }: Observed): string[] => [
   ...writes.map(({ method, path }) => `I4: the plan or scan wrote to a provider: ${method} ${path}`),
-  ...(stood.ledger === stands.ledger ? [] : [`I4: the plan or scan changed the ledger: ${stood.ledger} → ${stands.ledger}`]),
+  ...(previous.ledger === current.ledger ? [] : [`I4: the plan or scan changed the ledger: ${previous.ledger} → ${current.ledger}`]),
 ];
 
-function perform(stage: Stage, step: Step): Promise<Outcome> {
+function perform(fixture: ScenarioFixture, step: Step): Promise<Outcome> {
   const { name, input } = moveOf(step);
   const move = moves[name];
   if (!move) throw new Error('a step makes one move');
-  return move.perform(stage, input as never, step);
+  return move.perform(fixture, input as never, step);
 }
 
-function planFate({ house }: Stage, { of, after, line, is }: NonNullable<Step['fault']>): void {
+function injectFault({ house }: ScenarioFixture, { of, after, line, is }: NonNullable<Step['fault']>): void {
   house.fates.plan(after, is, (name) => (of === undefined || name === of) && (line === undefined || house.lineAtWork() === line));
 }
 
-function failStore({ house }: Stage, { store, key, times }: NonNullable<Step['down']>): void {
+function failStore({ house }: ScenarioFixture, { store, key, times }: NonNullable<Step['down']>): void {
   const error = new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `${store} unavailable` });
   if (store === 'queues') house.queues.faults.fail(({ queue }) => queue.includes(key), error, times);
   else if (store === 'objects') house.bucket.faults.fail((call) => call.key.includes(key), error, times);
-  else house.memory.faults.fail((call) => placeOf(call).includes(key), error, times);
+  else house.memory.faults.fail((call) => keyOf(call).includes(key), error, times);
 }
 
-function placeOf(call: TableCall): string {
+function keyOf(call: TableCall): string {
   if ('key' in call) return `${call.key.pk} ${call.key.sk}`;
   return 'pk' in call ? `${call.pk} ${call.prefix}` : 'list';
 }
 
 /** Runs steps just before a matching provider request. Returns a function that removes the hook. */
-function intercept(stage: Stage, { at, after, do: steps }: Meanwhile, wrong: string[]): () => void {
+function intercept(fixture: ScenarioFixture, { at, after, do: steps }: Meanwhile, wrong: string[]): () => void {
   let passed = 0;
-  const { house } = stage;
+  const { house } = fixture;
   house.beforeRequest = async (method, path) => {
     if (!covers(at, method, path) || passed++ !== after) return;
-    for (const step of steps) wrong.push(...(await playStep(stage, step)).wrong);
+    for (const step of steps) wrong.push(...(await playStep(fixture, step)).wrong);
   };
   return () => {
     house.beforeRequest = undefined;
@@ -112,23 +115,27 @@ function intercept(stage: Stage, { at, after, do: steps }: Meanwhile, wrong: str
   };
 }
 
-async function invariants(stage: Stage, step: Step, sent: number): Promise<string[]> {
+async function invariants(fixture: ScenarioFixture, step: Step, sent: number): Promise<string[]> {
   const { except = {} } = step;
-  const tampered = stage.scenario.steps.some((one) => moveOf(one).name === 'tamper');
+  const tampered = fixture.scenario.steps.some((one) => moveOf(one).name === 'tamper');
   if (step.unheard || step.undelivered) return [];
-  return [...(await brokenChains(stage, tampered)), ...(except.leftovers ? [] : untidy(stage)), ...(except.replay ? [] : await changedByReplay(stage, sent))];
+  return [
+    ...(await brokenChains(fixture, tampered)),
+    ...(except.leftovers ? [] : leftoverState(fixture)),
+    ...(except.replay ? [] : await changedByReplay(fixture, sent)),
+  ];
 }
 
 /** I3: repeating a completed apply writes nothing. */
-async function wroteAgain(stage: Stage, last: Observed | undefined): Promise<string[]> {
+async function checkSecondApply(fixture: ScenarioFixture, last: Observed | undefined): Promise<string[]> {
   const run = last?.run;
-  if (run?.kind !== 'apply' || run.outcome !== 'complete' || stage.scenario.host === 'machine') return [];
+  if (run?.kind !== 'apply' || run.outcome !== 'complete' || fixture.scenario.host === 'machine') return [];
   // A dashboard request applies part of a plan and cannot be retried.
-  if (stage.house.runs().at(-1)?.id !== run.id || run.options.ticked) return [];
-  const was = before(stage);
-  await retryRun(stage.house.world(), run);
-  await stage.house.quiet();
-  const seen = await observed(stage, {}, was);
+  if (fixture.house.runs().at(-1)?.id !== run.id || run.options.ticked) return [];
+  const was = takeBaseline(fixture);
+  await retryRun(fixture.house.world(), run);
+  await fixture.house.quiet();
+  const seen = await observeStep(fixture, {}, was);
   return seen.writes.length === 0 && seen.run?.outcome === 'complete'
     ? []
     : [
@@ -136,9 +143,9 @@ async function wroteAgain(stage: Stage, last: Observed | undefined): Promise<str
       ];
 }
 
-function failureText(index: number, step: Step, problems: readonly string[], { report }: Observed, stage: Stage): string {
+function failureText(index: number, step: Step, problems: readonly string[], { report }: Observed, fixture: ScenarioFixture): string {
   const { expect: _, ...made } = step;
-  return `Step ${index + 1} (${JSON.stringify(made)}):\n  ${problems.join('\n  ')}\n${report ? reportText(report) : 'No run has a report.'}\n${storyOf(stage)}`;
+  return `Step ${index + 1} (${JSON.stringify(made)}):\n  ${problems.join('\n  ')}\n${report ? reportText(report) : 'No run has a report.'}\n${logTail(fixture)}`;
 }
 
 function reportText({ kind, status, problem, lines, drift, warnings }: NonNullable<Observed['report']>): string {
@@ -151,4 +158,4 @@ function reportText({ kind, status, problem, lines, drift, warnings }: NonNullab
   return `The report of its ${kind}: ${status}${why(problem)}\n${shown.join('\n')}`;
 }
 
-const storyOf = ({ house }: Stage): string => `Last log lines:\n${house.log.slice(-12).join('\n')}`;
+const logTail = ({ house }: ScenarioFixture): string => `Last log lines:\n${house.log.slice(-12).join('\n')}`;

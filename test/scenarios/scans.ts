@@ -2,7 +2,7 @@
 
 import type { DriftState } from '../../shared/store/scans/drift-state.ts';
 import type { Findings, LineFinding } from '../../shared/store/scans/findings.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioFixture } from './fixture.ts';
 
 const byKey = <T>(one: LineFinding, of: (resource: LineFinding['resources'][number]) => T | undefined): Record<string, T> =>
   Object.fromEntries(
@@ -12,7 +12,7 @@ const byKey = <T>(one: LineFinding, of: (resource: LineFinding['resources'][numb
     }),
   );
 
-export function findingsOf({ house }: Stage, run: string | undefined): Record<string, unknown> | null {
+export function findingsOf({ house }: ScenarioFixture, run: string | undefined): Record<string, unknown> | null {
   const body = house.bucket.bodies(`runs/${run}/findings.json`).at(-1);
   if (body === undefined) return null;
   const { lines, apply, repair, problem, by, partial } = JSON.parse(body) as Findings;
@@ -44,7 +44,7 @@ function finding(line: LineFinding): Record<string, unknown> {
 }
 
 /** Every DRIFT item, by line. */
-export function foundOf({ house }: Stage): Record<string, unknown> {
+export function driftStatesOf({ house }: ScenarioFixture): Record<string, unknown> {
   const items = house.memory.items().filter(({ sk }) => sk.startsWith('DRIFT#')) as unknown as DriftState[];
   return Object.fromEntries(
     items.map(({ line, drifted = [], told = [], failed, cleanAt }) => [

@@ -24,7 +24,7 @@ const fault = z.strictObject({
 
 export const editList = z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown())));
 
-const beside = {
+const stepOptions = {
   /** The pull request's branch, or `main`. Defaults to that of the previous step. */
   on: z.string().optional(),
   /** The acting user. */
@@ -52,7 +52,7 @@ const beside = {
 
 const moveShape = Object.fromEntries(Object.entries(moves).map(([name, { input }]) => [name, input.optional()]));
 
-const soloStep = z.strictObject({ ...moveShape, ...beside });
+const soloStep = z.strictObject({ ...moveShape, ...stepOptions });
 const meanwhile = z.strictObject({
   /** The steps run just before the provider request that matches this `METHOD /glob`. */
   at: z.string(),
@@ -60,7 +60,7 @@ const meanwhile = z.strictObject({
   after: z.int().min(0).default(0),
   do: z.array(soloStep).min(1),
 });
-const stepSchema = z.strictObject({ ...moveShape, ...beside, meanwhile: meanwhile.optional() }).superRefine((step, context) => {
+const stepSchema = z.strictObject({ ...moveShape, ...stepOptions, meanwhile: meanwhile.optional() }).superRefine((step, context) => {
   const made = movesIn(step);
   if (made.length === 1) return;
   const message = `a step makes exactly one move, not ${made.length}: ${made.join(', ') || Object.keys(moves).join(', ')}`;
@@ -98,7 +98,7 @@ export type Scenario = z.output<typeof scenarioSchema>;
 
 /** @throws Error with the file name and all validation errors. */
 export function readScenario(file: string): Scenario {
-  const judged = scenarioSchema.safeParse(parse(readFileSync(file, 'utf8'), { merge: true }));
-  if (judged.success) return judged.data;
-  throw new Error(`${file}:\n${z.prettifyError(judged.error)}`);
+  const parsed = scenarioSchema.safeParse(parse(readFileSync(file, 'utf8'), { merge: true }));
+  if (parsed.success) return parsed.data;
+  throw new Error(`${file}:\n${z.prettifyError(parsed.error)}`);
 }

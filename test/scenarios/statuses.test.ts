@@ -9,13 +9,13 @@ import { readScenario } from './scenario.ts';
 
 /** One scenario per run status. The type makes the list exhaustive. */
 const ofRuns: Readonly<Record<RunStatus, string>> = {
-  complete: 'gate/asks-and-applies.yaml',
+  complete: 'approval/approve-and-apply.yaml',
   partial: 'values/text.yaml',
   awaiting: 'policy/staging-protected.yaml',
   failed: 'order/none-starts-after-a-failure.yaml',
-  rejected: 'gate/rejected.yaml',
-  expired: 'gate/expired.yaml',
-  cancelled: 'decisions/cancelled-while-asking.yaml',
+  rejected: 'approval/rejected.yaml',
+  expired: 'approval/expired.yaml',
+  cancelled: 'decisions/cancelled-while-awaiting.yaml',
   superseded: 'events/superseded.yaml',
   stale: 'events/older-commit-of-a-branch.yaml',
   'fenced-out': 'leases/taken-over-mid-write.yaml',

@@ -13,14 +13,14 @@ const values = Object.fromEntries(canaries.map(({ name }) => [name, { secret: `e
  * @param number the scenario's index, which selects the first quoted canaries.
  */
 export function withCanaries(scenario: Scenario, number: number): Scenario | undefined {
-  const plan = planned(scenario.plan) ?? scenario.steps.map((step) => step.plan && planned(step.plan)).find(Boolean);
+  const plan = addCanaries(scenario.plan) ?? scenario.steps.map((step) => step.plan && addCanaries(step.plan)).find(Boolean);
   if (plan === undefined) return undefined;
   let quotes = number * 3;
   const quoted = (rule: NonNullable<Step['chaos']>[number]) =>
     rule.fail === undefined || rule.provider !== 'vercel' ? rule : { ...rule, fail: { ...rule.fail, message: `refused ${quote(quotes++)} for you` } };
   const step = (one: Step): Step => ({
     ...one,
-    ...(one.plan === undefined ? {} : { plan: planned(one.plan) ?? one.plan }),
+    ...(one.plan === undefined ? {} : { plan: addCanaries(one.plan) ?? one.plan }),
     ...(one.chaos === undefined ? {} : { chaos: one.chaos.map(quoted) }),
     ...(one.meanwhile === undefined ? {} : { meanwhile: { ...one.meanwhile, do: one.meanwhile.do.map(step) as typeof one.meanwhile.do } }),
   });
@@ -28,7 +28,7 @@ export function withCanaries(scenario: Scenario, number: number): Scenario | und
   const last: Step = { push: true, chaos: [quoted({ provider: 'vercel', on: 'GET /**', times: 30, fail: { status: 400 } })] } as Step;
   // A run of another plan file does not know these secrets, so it cannot mask them.
   const isAlone = scenario.steps.every(({ files }) => files === undefined);
-  return { ...scenario, plan: planned(scenario.plan) ?? scenario.plan, steps: (isAlone ? [...steps, last] : steps) as Scenario['steps'] };
+  return { ...scenario, plan: addCanaries(scenario.plan) ?? scenario.plan, steps: (isAlone ? [...steps, last] : steps) as Scenario['steps'] };
 }
 
 /** Passes all canaries to every stack and makes the tool print them in several encodings. Returns undefined if there is no stack. */
@@ -52,24 +52,24 @@ export function withCanariesInStacks(scenario: Scenario): Scenario | undefined {
 const isStack = (line: Line): boolean => line['adapter'] === 'terraform';
 
 /** Returns undefined for a raw-text plan or one without a `vercel.env` line. */
-function planned(file: File): File | undefined {
+function addCanaries(file: File): File | undefined {
   if (typeof file === 'string') return undefined;
-  if (Array.isArray(file)) return file.some(takes) ? file.map(given) : undefined;
+  if (Array.isArray(file)) return file.some(acceptsCanaries) ? file.map(given) : undefined;
   const changes = file['changes'];
-  if (!Array.isArray(changes) || !changes.some(takes)) return undefined;
+  if (!Array.isArray(changes) || !changes.some(acceptsCanaries)) return undefined;
   return { ...file, changes: changes.map(given) };
 }
 
-const takes = (line: Line): boolean => line['adapter'] === 'vercel' && line['op'] === 'env' && typeof line['values'] === 'object';
+const acceptsCanaries = (line: Line): boolean => line['adapter'] === 'vercel' && line['op'] === 'env' && typeof line['values'] === 'object';
 
-const given = (line: Line): Line => (takes(line) ? { ...line, values: { ...(line['values'] as Line), ...values } } : line);
+const given = (line: Line): Line => (acceptsCanaries(line) ? { ...line, values: { ...(line['values'] as Line), ...values } } : line);
 
 /** Two canaries, in encodings that vary with `count`. */
 function quote(count: number): string {
-  const looked = canaries.filter(({ isWord, value }) => !isWord && value.length < 200);
+  const searchable = canaries.filter(({ isWord, value }) => !isWord && value.length < 200);
   return [count, count * 5 + 3]
     .map((at) => {
-      const spellings = spellingsOf(looked[at % looked.length]?.value ?? '');
+      const spellings = spellingsOf(searchable[at % searchable.length]?.value ?? '');
       return spellings[(at * 7) % spellings.length] ?? '';
     })
     .join(', ');

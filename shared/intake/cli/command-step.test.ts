@@ -52,17 +52,17 @@ async function record(change: Partial<CommandRecord> = {}): Promise<string> {
   return command.id;
 }
 
-const answerOf = async (id: string) => (await bench.memory.table.get(commandKey(id))) as unknown as CommandRecord;
+const readCommand = async (id: string) => (await bench.memory.table.get(commandKey(id))) as unknown as CommandRecord;
 
-async function answered(change: Partial<CommandRecord> = {}): Promise<CommandRecord> {
+async function runCommand(change: Partial<CommandRecord> = {}): Promise<CommandRecord> {
   const id = await record(change);
   await bench.quiet();
-  return answerOf(id);
+  return readCommand(id);
 }
 
 describe('a command sent to an installation', () => {
   it('creates a run with the repository id and the mapped user, and returns its id', async () => {
-    const { run, status, since } = await answered();
+    const { run, status, since } = await runCommand();
     expect({ status, since }).toEqual({ status: 'done', since: undefined });
     expect(await bench.run(String(run))).toMatchObject({
       repository,
@@ -89,27 +89,27 @@ describe('a command sent to an installation', () => {
     const id = await record();
     bench.queues.take('control');
     await bench.sweep();
-    expect((await answerOf(id)).run).toBeDefined();
+    expect((await readCommand(id)).run).toBeDefined();
   });
 
   it('uses the name that policy gives the plan file', async () => {
     bench.code.commit(commitOf('one'), 'billing/release.plan.yaml', JSON.stringify({ version: 1, changes: [] }));
-    const { run } = await answered({ path: 'billing/release.plan.yaml' });
+    const { run } = await runCommand({ path: 'billing/release.plan.yaml' });
     expect((await bench.run(String(run))).plan).toMatchObject({ name: 'billing', path: 'billing/release.plan.yaml' });
   });
 
   it('accepts an older commit on the branch and refuses one that is not on it [SEC-92]', async () => {
     bench.code.tips.set('feat-7', commitOf('two'));
     bench.code.history.push(commitOf('one'), commitOf('two'));
-    expect((await answered()).problem).toBeUndefined();
-    expect((await answered({ commit: commitOf('of a fork') })).problem).toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
+    expect((await runCommand()).problem).toBeUndefined();
+    expect((await runCommand({ commit: commitOf('of a fork') })).problem).toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
     bench.code.tips.delete('feat-7');
-    expect((await answered()).problem).toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
+    expect((await runCommand()).problem).toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
   });
 
   it('can look up a repository by name after its next event', async () => {
     expect(await knownRepository(bench.memory.table, 'Acme', 'Storefront')).toBeUndefined();
-    await answered();
+    await runCommand();
     expect(await knownRepository(bench.memory.table, 'Acme', 'Storefront')).toEqual(repository);
   });
 });
@@ -123,7 +123,7 @@ describe('a refused command stores the reason and changes nothing', () => {
     ['NOT_FOUND', 'there is no such pull request', { pullRequest: 99 }],
     ['NOT_FOUND', 'there is no such run to be run again', { intent: 'retry', again: 'nothing' }],
   ])('%s: %s [SEC-91]', async (code, _why, change) => {
-    const { problem, run } = await answered(change);
+    const { problem, run } = await runCommand(change);
     expect(problem?.code).toBe(code);
     expect(run).toBeUndefined();
     expect(bench.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
@@ -131,12 +131,12 @@ describe('a refused command stores the reason and changes nothing', () => {
 
   it('POLICY_INVALID: the default branch’s policy is invalid [SEC-94]', async () => {
     bench.code.commit(commitOf('main'), 'lockkeeper.yaml', 'version: 2');
-    expect((await answered()).problem?.code).toBe('POLICY_INVALID');
+    expect((await runCommand()).problem?.code).toBe('POLICY_INVALID');
   });
 });
 
 test('a plan does not require a mapped user', async () => {
-  const { run } = await answered({ intent: 'plan', person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve' } });
+  const { run } = await runCommand({ intent: 'plan', person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve' } });
   expect(await bench.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
   expect(bench.provider.names()).toEqual([]);
 });
@@ -146,7 +146,7 @@ describe('a drift read', () => {
   const eve = { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' };
 
   it('scans the default branch regardless of the checkout, and ignores a claimed user name (R2.3, I4)', async () => {
-    const { run } = await answered({ intent: 'drift', branch: 'feat-7', commit: commitOf('one'), person: eve, only: 'a' });
+    const { run } = await runCommand({ intent: 'drift', branch: 'feat-7', commit: commitOf('one'), person: eve, only: 'a' });
     const scan = await bench.run(String(run));
     expect(scan).toMatchObject({ kind: 'drift', outcome: 'complete', scope: 'main', branch: 'main', commit: commitOf('main') });
     expect(scan.options.scan).toMatchObject({ by: 'person', lines: ['a'] });
@@ -155,50 +155,50 @@ describe('a drift read', () => {
   });
 
   it('starts one scan despite duplicate messages (P6, I10)', async () => {
-    const first = await answered({ intent: 'drift' });
+    const first = await runCommand({ intent: 'drift' });
     // Simulate a redelivery after the result write was lost.
     await bench.memory.table.write(commandKey(first.id), { set: { status: 'recorded' }, remove: ['run'] }, { is: 'present' });
     await bench.world().queues.control({ format: 1, run: first.id, group: first.repository.id });
     await bench.quiet();
-    expect((await answerOf(first.id)).run).toBe(first.run);
+    expect((await readCommand(first.id)).run).toBe(first.run);
     expect(bench.memory.items().filter((item) => item['item'] === 'run')).toHaveLength(1);
-    expect((await answered({ intent: 'drift' })).run).not.toBe(first.run);
+    expect((await runCommand({ intent: 'drift' })).run).not.toBe(first.run);
   });
 
   it('reports an unlisted plan file or a missing default branch', async () => {
-    expect((await answered({ intent: 'drift', path: 'other.plan.yaml' })).problem).toMatchObject({ code: 'PLAN_MISSING' });
+    expect((await runCommand({ intent: 'drift', path: 'other.plan.yaml' })).problem).toMatchObject({ code: 'PLAN_MISSING' });
     bench.code.tips.delete('main');
-    expect((await answered({ intent: 'drift' })).problem?.code).toBe('NOT_FOUND');
+    expect((await runCommand({ intent: 'drift' })).problem?.code).toBe('NOT_FOUND');
   });
 });
 
 describe('a command on a pull request', () => {
   it('does not change the comment or check when it only plans', async () => {
-    const { run } = await answered({ intent: 'plan', pullRequest: 7 });
+    const { run } = await runCommand({ intent: 'plan', pullRequest: 7 });
     expect(await bench.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
     expect([bench.code.comments.size, bench.code.checks.size]).toEqual([0, 0]);
-    await answered({ pullRequest: 7 });
+    await runCommand({ pullRequest: 7 });
     expect([bench.code.comments.size, bench.code.checks.size]).toEqual([1, 1]);
   });
 
   it('applies the head commit in the pull request’s scope and branch', async () => {
-    const { run } = await answered({ pullRequest: 7, branch: 'what the terminal believes' });
+    const { run } = await runCommand({ pullRequest: 7, branch: 'what the terminal believes' });
     expect(await bench.run(String(run))).toMatchObject({ scope: 'pr-7', branch: 'feat-7', intent: 'follow', outcome: 'complete' });
   });
 
   it('is refused when it comes from a fork, or is closed [SEC-93]', async () => {
     const pull = { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: true } };
     bench.code.pulls.set(7, pull);
-    expect((await answered({ pullRequest: 7 })).problem?.code).toBe('POLICY_DENIED');
+    expect((await runCommand({ pullRequest: 7 })).problem?.code).toBe('POLICY_DENIED');
     bench.code.pulls.set(7, { ...pull, open: false, head: { ...pull.head, fork: false } });
-    expect((await answered({ pullRequest: 7 })).problem?.code).toBe('USAGE');
-    expect((await answered({ pullRequest: 7, intent: 'destroy' })).run).toBeDefined();
+    expect((await runCommand({ pullRequest: 7 })).problem?.code).toBe('USAGE');
+    expect((await runCommand({ pullRequest: 7, intent: 'destroy' })).run).toBeDefined();
   });
 });
 
 test('a retry creates a new run attributed to the caller', async () => {
-  const first = await answered();
-  const { run } = await answered({ intent: 'retry', again: String(first.run) });
+  const first = await runCommand();
+  const { run } = await runCommand({ intent: 'retry', again: String(first.run) });
   expect(run).not.toBe(first.run);
   expect(await bench.run(String(run))).toMatchObject({ outcome: 'complete', triggeredBy: 'ada' });
 });
@@ -209,5 +209,5 @@ test('GitHub failures are retried, and a dead-lettered command gets a result', a
     throw new Error('the host is down');
   };
   await bench.quiet();
-  expect(await answerOf(id)).toMatchObject({ status: 'died', problem: { code: 'INTERRUPTED' } });
+  expect(await readCommand(id)).toMatchObject({ status: 'died', problem: { code: 'INTERRUPTED' } });
 });

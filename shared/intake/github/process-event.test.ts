@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
 
-const dealt = ({ logged }: Workbench) =>
+const processedLogs = ({ logged }: Workbench) =>
   logged.filter(({ message }) => message.startsWith('event processed')).map(({ message, fields }) => [message, fields?.['woken']]);
 
 it('the log names the runs that an event started', async () => {
   const bench = openWorkbench();
   const { id } = await bench.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
-  expect(dealt(bench)).toEqual([['event processed', [id]]]);
+  expect(processedLogs(bench)).toEqual([['event processed', [id]]]);
 });
 
 it('the log records that an event started nothing', async () => {
@@ -16,5 +16,5 @@ it('the log records that an event started nothing', async () => {
   // A commit with no plan file and no managed resources.
   await bench.event('synchronize', 7, 'two');
   await bench.quiet();
-  expect(dealt(bench)).toEqual([['event processed: nothing was started', []]]);
+  expect(processedLogs(bench)).toEqual([['event processed: nothing was started', []]]);
 });

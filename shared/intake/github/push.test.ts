@@ -9,7 +9,7 @@ const lines = [{ id: 'a', things: { x: '1' } }];
 const production = scopeOf('main', 'production');
 const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 const checkOf = (bench: Workbench, commit: string) => bench.code.checks.get(`${commitOf(commit)} lockkeeper / production`);
-const told = (bench: Workbench, pullRequest: number): string | undefined =>
+const commentOn = (bench: Workbench, pullRequest: number): string | undefined =>
   [...bench.code.comments].find(([key]) => key.startsWith(`${pullRequest} `) && key.includes('after the merge'))?.[1];
 
 /** Pushes a commit to the default branch and returns its run. */
@@ -19,14 +19,14 @@ async function pushed(bench: Workbench, commit: string, changes: readonly object
   return bench.run(id);
 }
 
-async function answer(bench: Workbench, run: Run, verdict: 'approve' | 'reject' = 'approve'): Promise<Run> {
+async function decide(bench: Workbench, run: Run, verdict: 'approve' | 'reject' = 'approve'): Promise<Run> {
   const question = run.question as NonNullable<Run['question']>;
   await submitDecision(bench.world(), run, question, { verdict, person: { name: 'kim', through: 'machine' } });
   await bench.quiet();
   return bench.run(run.id);
 }
 
-const released = async (bench: Workbench, commit: string, changes: readonly object[] = lines) => answer(bench, await pushed(bench, commit, changes));
+const released = async (bench: Workbench, commit: string, changes: readonly object[] = lines) => decide(bench, await pushed(bench, commit, changes));
 
 describe('a push to the default branch', () => {
   test('is planned for production and applied after approval', async () => {
@@ -37,7 +37,7 @@ describe('a push to the default branch', () => {
     expect(bench.provider.names()).toEqual([]);
     expect(checkOf(bench, 'one')).toMatchObject({ status: 'completed', conclusion: 'action_required', externalId: asked.id });
 
-    expect(await answer(bench, asked)).toMatchObject({ phase: 'done', outcome: 'complete' });
+    expect(await decide(bench, asked)).toMatchObject({ phase: 'done', outcome: 'complete' });
     expect(bench.provider.names()).toEqual(['x=1']);
     expect(checkOf(bench, 'one')).toMatchObject({ conclusion: 'success' });
     expect(bench.code.comments.size).toBe(0);
@@ -46,7 +46,7 @@ describe('a push to the default branch', () => {
 
   test('fails its check and writes nothing if rejected (I7)', async () => {
     const bench = openWorkbench();
-    expect(await answer(bench, await pushed(bench, 'one'), 'reject')).toMatchObject({ outcome: 'rejected' });
+    expect(await decide(bench, await pushed(bench, 'one'), 'reject')).toMatchObject({ outcome: 'rejected' });
     expect(checkOf(bench, 'one')).toMatchObject({ conclusion: 'failure' });
     expect(bench.provider.writes).toEqual([]);
   });
@@ -67,9 +67,9 @@ describe('a push to the default branch', () => {
     await bench.quiet();
     const asking = (await Promise.all([first, second].map(bench.run))).filter((run) => run.phase === 'awaiting');
     expect(asking.length).toBeGreaterThan(0);
-    const done = await answer(bench, asking.at(-1) as Run);
+    const done = await decide(bench, asking.at(-1) as Run);
     expect(done.outcome).toBe('complete');
-    for (const run of runsOf(bench).filter(({ phase }) => phase === 'awaiting')) await answer(bench, run);
+    for (const run of runsOf(bench).filter(({ phase }) => phase === 'awaiting')) await decide(bench, run);
     expect(bench.provider.names()).toEqual(['x=1']);
     expect(bench.provider.writes).toHaveLength(1);
   });
@@ -92,7 +92,7 @@ describe('a push to the default branch', () => {
     await bench.quiet();
     expect(await bench.run(first)).toMatchObject({ phase: 'done', outcome: 'superseded' });
     expect(checkOf(bench, 'one')).toBeUndefined();
-    expect((await answer(bench, await bench.run(second))).outcome).toBe('complete');
+    expect((await decide(bench, await bench.run(second))).outcome).toBe('complete');
     expect(bench.provider.names()).toEqual(['x=2']);
   });
 
@@ -115,14 +115,14 @@ describe('a push to the default branch', () => {
     expect(checkOf(bench, 'one')).toMatchObject({ status: 'completed', conclusion: 'neutral' });
     expect(checkOf(bench, 'two')).toMatchObject({ conclusion: 'action_required' });
     expect(bench.memory.peek(`SCOPE#${production}`, 'SURFACE')?.['check']).toMatchObject({ commit: commitOf('two'), run: second.id });
-    expect((await answer(bench, second)).outcome).toBe('complete');
+    expect((await decide(bench, second)).outcome).toBe('complete');
   });
 
   test('writes nothing if superseded between approval and the approval check (I7)', async () => {
     const bench = openWorkbench();
     const asked = await pushed(bench, 'one');
     bench.code.tips.set('main', commitOf('two'));
-    expect(await answer(bench, asked)).toMatchObject({ outcome: 'superseded' });
+    expect(await decide(bench, asked)).toMatchObject({ outcome: 'superseded' });
     expect(bench.provider.writes).toEqual([]);
   });
 
@@ -180,14 +180,14 @@ describe('a pushed commit’s approval request', () => {
   test('is posted on the merged pull request and updated after the decision', async () => {
     const bench = merged();
     const asked = await pushed(bench, 'one');
-    expect(told(bench, 7)).toContain('Waiting for approval');
-    await answer(bench, asked);
-    expect(told(bench, 7)).toContain('1 line applied');
+    expect(commentOn(bench, 7)).toContain('Waiting for approval');
+    await decide(bench, asked);
+    expect(commentOn(bench, 7)).toContain('1 line applied');
     expect(bench.code.comments.size).toBe(1);
   });
 
   test.each([
-    ['rejected', 'Rejected', (bench: Workbench, run: Run) => answer(bench, run, 'reject')],
+    ['rejected', 'Rejected', (bench: Workbench, run: Run) => decide(bench, run, 'reject')],
     ['expired', 'Expired without approval', (bench: Workbench) => bench.sweep(25 * 60)],
     [
       'superseded',
@@ -197,16 +197,16 @@ describe('a pushed commit’s approval request', () => {
         await pushed(bench, 'two');
       },
     ],
-  ])('is reported as %s', async (_, words, end) => {
+  ])('is reported as %s', async (_, text, end) => {
     const bench = merged();
     await end(bench, await pushed(bench, 'one'));
-    expect(told(bench, 7)).toContain(words);
-    expect(told(bench, 7)).not.toContain('Waiting for approval');
+    expect(commentOn(bench, 7)).toContain(text);
+    expect(commentOn(bench, 7)).not.toContain('Waiting for approval');
   });
 
   test('does not turn into a destroy when the pull request’s close event arrives late', async () => {
     const bench = merged();
-    const done = await answer(bench, await pushed(bench, 'one'));
+    const done = await decide(bench, await pushed(bench, 'one'));
     expect(done.pullRequest).toBeUndefined();
     await bench.happens({
       format: 1,
@@ -222,9 +222,9 @@ describe('a pushed commit’s approval request', () => {
 
   test('is not posted if the plan has no changes', async () => {
     const bench = merged();
-    await answer(bench, await pushed(bench, 'zero'));
+    await decide(bench, await pushed(bench, 'zero'));
     expect(await pushed(bench, 'one')).toMatchObject({ phase: 'done', outcome: 'complete' });
-    expect(told(bench, 7)).toBeUndefined();
+    expect(commentOn(bench, 7)).toBeUndefined();
     expect(checkOf(bench, 'one')).toMatchObject({ conclusion: 'success' });
   });
 

@@ -17,7 +17,7 @@ import { isTransientProblem } from './transient.ts';
  * anyone with table access could have forged a rejection in their name.
  * @returns the user's current decision, which may still not count, or the reason for refusal.
  */
-export async function giveAnswer(
+export async function submitChannelDecision(
   ports: Ports,
   run: Run,
   { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
@@ -66,7 +66,12 @@ export async function recordGitHubDecision(
       message: `${sender.login} is not a personal GitHub account.`,
       hint: 'Apps cannot approve or reject plans. Use a personal GitHub account.',
     };
-  const current = await giveAnswer(ports, run, request, { verdict, person: { name: sender.login, through: 'github', via }, told: id, at: receivedAt });
+  const current = await submitChannelDecision(ports, run, request, {
+    verdict,
+    person: { name: sender.login, through: 'github', via },
+    told: id,
+    at: receivedAt,
+  });
   if ('code' in current) return current;
   try {
     return await whyIgnored(ports, run, current);

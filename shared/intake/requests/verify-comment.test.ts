@@ -17,7 +17,11 @@ async function failed(): Promise<Workbench> {
 const runsIn = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** Delivers a comment event. `written` is the comment that GitHub returns. */
-async function told(bench: Workbench, what: Partial<InboundEventOf<'issue_comment'>['comment']>, written?: { login: string; body: string }): Promise<void> {
+async function deliverComment(
+  bench: Workbench,
+  what: Partial<InboundEventOf<'issue_comment'>['comment']>,
+  written?: { login: string; body: string },
+): Promise<void> {
   if (written) bench.code.written.set(3, written);
   const format = Object.keys(what).length === 0 ? 2 : 3;
   await bench.happens({ format, event: 'issue_comment', action: 'created', ...mona, comment: { pullRequest: 7, id: 3, ...what } });
@@ -31,7 +35,7 @@ describe.each([
 ] as const)('%s (P6)', (body, what) => {
   test('starts a run if GitHub confirms the comment', async () => {
     const bench = await failed();
-    await told(bench, what, { login: 'mona', body: `${body}\nand more` });
+    await deliverComment(bench, what, { login: 'mona', body: `${body}\nand more` });
     expect(runsIn(bench)).toHaveLength(2);
   });
 
@@ -42,7 +46,7 @@ describe.each([
     ['it was deleted', undefined],
   ])('starts nothing if %s [SEC-84]', async (_, written) => {
     const bench = await failed();
-    await told(bench, what, written);
+    await deliverComment(bench, what, written);
     expect(runsIn(bench)).toHaveLength(1);
     expect([...bench.code.comments.keys()].filter((key) => key.includes('answer to'))).toEqual([]);
   });

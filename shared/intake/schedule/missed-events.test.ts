@@ -10,13 +10,13 @@ const day = 24 * 60 * minute;
 const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** Triggers the controller's poll for missed events. */
-async function look(bench: Workbench): Promise<void> {
+async function poll(bench: Workbench): Promise<void> {
   bench.queues.deliver({ queue: 'control', at: bench.clock.now(), message: { format: 3, look: 'lost', group: 'schedule' } });
   await bench.quiet();
 }
 
 /** Records a delivery attempt from `minutes` ago. */
-const tried = (bench: Workbench, guid: string, status: number, minutes: number) => {
+const addDelivery = (bench: Workbench, guid: string, status: number, minutes: number) => {
   const at = bench.clock.now() - minutes * minute;
   bench.code.deliveries.push({ id: `${guid}-${bench.code.deliveries.length}`, guid, at, status });
   bench.code.deliveries.sort((a, b) => b.at - a.at);
@@ -25,56 +25,56 @@ const tried = (bench: Workbench, guid: string, status: number, minutes: number) 
 describe('deliveries that failed', () => {
   test.each([500, 502, 503, 401, 0])('with %i are redelivered', async (status) => {
     const bench = openWorkbench();
-    tried(bench, 'lost', status, 20);
-    await look(bench);
+    addDelivery(bench, 'lost', status, 20);
+    await poll(bench);
     expect(bench.code.askedAgain).toEqual(['lost-0']);
   });
 
   test.each([
-    ['arrived', (bench: Workbench) => tried(bench, 'one', 202, 20)],
+    ['arrived', (bench: Workbench) => addDelivery(bench, 'one', 202, 20)],
     [
       'arrived at a later attempt',
       (bench: Workbench) => {
-        tried(bench, 'one', 502, 40);
-        tried(bench, 'one', 202, 20);
+        addDelivery(bench, 'one', 502, 40);
+        addDelivery(bench, 'one', 202, 20);
       },
     ],
     [
       'were rejected permanently',
       (bench: Workbench) => {
-        for (const status of [400, 403, 413]) tried(bench, `no-${status}`, status, 20);
+        for (const status of [400, 403, 413]) addDelivery(bench, `no-${status}`, status, 20);
       },
     ],
-    ['failed only just now', (bench: Workbench) => tried(bench, 'one', 502, 2)],
-    ['are older than GitHub repeats them', (bench: Workbench) => tried(bench, 'one', 502, (3 * day) / minute + 1)],
+    ['failed only just now', (bench: Workbench) => addDelivery(bench, 'one', 502, 2)],
+    ['are older than GitHub repeats them', (bench: Workbench) => addDelivery(bench, 'one', 502, (3 * day) / minute + 1)],
     [
       'failed as often as is tried',
       (bench: Workbench) => {
-        for (const minutes of [80, 60, 40, 20]) tried(bench, 'one', 502, minutes);
+        for (const minutes of [80, 60, 40, 20]) addDelivery(bench, 'one', 502, minutes);
       },
     ],
   ])('that %s are left alone', async (_, happened) => {
     const bench = openWorkbench();
     happened(bench);
-    await look(bench);
+    await poll(bench);
     expect(bench.code.askedAgain).toEqual([]);
   });
 
   test('are redelivered by their newest attempt, up to twenty per poll', async () => {
     const bench = openWorkbench();
-    tried(bench, 'twice', 502, 60);
-    tried(bench, 'twice', 502, 30);
-    await look(bench);
+    addDelivery(bench, 'twice', 502, 60);
+    addDelivery(bench, 'twice', 502, 30);
+    await poll(bench);
     expect(bench.code.askedAgain).toEqual(['twice-1']);
-    for (let count = 0; count < 30; count += 1) tried(bench, `many-${count}`, 502, 20);
-    await look(bench);
+    for (let count = 0; count < 30; count += 1) addDelivery(bench, `many-${count}`, 502, 20);
+    await poll(bench);
     expect(bench.code.askedAgain).toHaveLength(1 + 20);
   });
 });
 
 describe('an open pull request whose head has no run', () => {
   /** A known repository with a pull request that changed `minutes` ago without a webhook. */
-  async function untold(minutes: number, plan: readonly object[] | null = lines): Promise<Workbench> {
+  async function withMissedPullRequest(minutes: number, plan: readonly object[] | null = lines): Promise<Workbench> {
     const bench = openWorkbench();
     await bench.happens({ format: 2, event: 'push', ...mona, push: { branch: 'elsewhere', sha: commitOf('zero') } });
     await bench.quiet();
@@ -85,35 +85,35 @@ describe('an open pull request whose head has no run', () => {
   }
 
   test('gets the run that its lost event should have started', async () => {
-    const bench = await untold(20);
-    await look(bench);
+    const bench = await withMissedPullRequest(20);
+    await poll(bench);
     expect(runsOf(bench)).toMatchObject([{ pullRequest: 7, commit: commitOf('one'), outcome: 'complete', triggeredBy: 'mona' }]);
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
   test('gets one run despite repeated polls (I10)', async () => {
-    const bench = await untold(20);
-    await look(bench);
-    await look(bench);
+    const bench = await withMissedPullRequest(20);
+    await poll(bench);
+    await poll(bench);
     expect(runsOf(bench)).toHaveLength(1);
   });
 
   test('is recorded only once if its commit has no plan file', async () => {
-    const bench = await untold(20, null);
-    await look(bench);
+    const bench = await withMissedPullRequest(20, null);
+    await poll(bench);
     let asked = 0;
     bench.code.onAsk = (question) => {
       if (question === 'file' || question === 'pullRequest') asked += 1;
     };
     const sent = bench.queues.sent.length;
-    await look(bench);
+    await poll(bench);
     expect([asked, bench.queues.sent.length - sent, runsOf(bench)]).toEqual([0, 0, []]);
   });
 
   test('is found by the sweep after a crash before queuing', async () => {
-    const bench = await untold(20);
+    const bench = await withMissedPullRequest(20);
     bench.queues.faults.fail(({ queue }) => queue === 'control', new Error('the queue is away'));
-    await look(bench);
+    await poll(bench);
     expect(runsOf(bench)).toEqual([]);
     await bench.sweep();
     expect(runsOf(bench)).toMatchObject([{ outcome: 'complete' }]);
@@ -123,17 +123,17 @@ describe('an open pull request whose head has no run', () => {
     ['changed just now: its event is on its way', 5],
     ['has not changed for days: an installation does not release every old one', 4 * 24 * 60],
   ])('is left alone when it %s', async (_, minutes) => {
-    const bench = await untold(minutes);
-    await look(bench);
+    const bench = await withMissedPullRequest(minutes);
+    await poll(bench);
     expect(runsOf(bench)).toEqual([]);
   });
 
   test('is left alone when it comes from a fork, or its repository is not on the allow-list any more', async () => {
-    const bench = await untold(20);
+    const bench = await withMissedPullRequest(20);
     const pull = bench.code.pulls.get(7);
     if (pull) bench.code.pulls.set(7, { ...pull, head: { ...pull.head, fork: true } });
-    await look(bench);
-    const other = await untold(20);
+    await poll(bench);
+    const other = await withMissedPullRequest(20);
     const world = { ...other.world(), serves: () => false };
     await recoverMissedEvents(world);
     await other.quiet();
@@ -141,11 +141,11 @@ describe('an open pull request whose head has no run', () => {
   });
 
   test('costs two GitHub requests to rule out', async () => {
-    const bench = await untold(20);
-    await look(bench);
+    const bench = await withMissedPullRequest(20);
+    await poll(bench);
     const asked: string[] = [];
     bench.code.onAsk = (question) => void asked.push(question);
-    await look(bench);
+    await poll(bench);
     expect(asked).toEqual(['deliveries', 'openPullRequests']);
   });
 });
@@ -158,7 +158,7 @@ describe('a GitHub failure', () => {
     bench.code.onAsk = () => {
       throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub is away' });
     };
-    await look(bench);
+    await poll(bench);
     expect(bench.logged.filter(({ level }) => level === 'warn').map(({ message }) => message)).toEqual([
       'could not check failed deliveries',
       'could not check open pull requests',
@@ -183,7 +183,7 @@ describe('a GitHub failure', () => {
     bench.code.onAsk = (question) => {
       if (question === 'openPullRequests' && ++asked === 1) throw new LockkeeperError({ code: 'CODE_HOST', message: 'not installed' });
     };
-    await look(bench);
+    await poll(bench);
     expect(runsOf(bench)).toMatchObject([{ outcome: 'complete' }]);
   });
 });

@@ -15,7 +15,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { deliveryKey } from '../../table/keys.ts';
-import { giveAnswer } from '../requests/submit-decision.ts';
+import { submitChannelDecision } from '../requests/submit-decision.ts';
 import { isTransientProblem } from '../requests/transient.ts';
 import { closeClick } from './close-click.ts';
 
@@ -67,7 +67,7 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
   }
   const person = { name, through: 'slack', principal: click.user } as const;
   // mutation-point: slack.record-decision
-  const current = await giveAnswer(ports, run, { digest, q }, { verdict: click.verdict, person, told: click.id, at: click.receivedAt });
+  const current = await submitChannelDecision(ports, run, { digest, q }, { verdict: click.verdict, person, told: click.id, at: click.receivedAt });
   return 'code' in current ? current : whyIgnored(ports, run, current);
 }
 

@@ -5,17 +5,17 @@ import type { Run } from '../../model/run/run.ts';
 
 const lines = [{ id: 'a', things: { x: '1' } }];
 const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
-const intakes = (bench: Workbench) => bench.memory.items().filter((item) => item['kind'] === 'intake');
+const events = (bench: Workbench) => bench.memory.items().filter((item) => item['kind'] === 'intake');
 
 /** Drains the queues, then runs the schedule a few times while work is pending. */
-async function settled(bench: Workbench, stands: () => boolean): Promise<void> {
+async function settled(bench: Workbench, isPending: () => boolean): Promise<void> {
   await bench.quiet();
-  for (let times = 0; times < 4 && stands(); times += 1) await bench.sweep();
-  expect(intakes(bench).filter((intake) => intake['status'] !== 'done')).toEqual([]);
+  for (let times = 0; times < 4 && isPending(); times += 1) await bench.sweep();
+  expect(events(bench).filter((intake) => intake['status'] !== 'done')).toEqual([]);
   expect(bench.logged.filter(({ message }) => / died$/.test(message))).toEqual([]);
 }
 
-const unheard = (bench: Workbench) => intakes(bench).some((intake) => intake['status'] !== 'done');
+const hasUnprocessedEvent = (bench: Workbench) => events(bench).some((intake) => intake['status'] !== 'done');
 
 /** Creates a failed pull request run to retry. */
 async function failed(bench: Workbench): Promise<Run> {
@@ -29,7 +29,7 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
   'a push asks one question, shown on its commit and on the merged pull request': async (bench) => {
     bench.code.merged.set(commitOf('one'), 7);
     const id = await bench.push('one', lines);
-    await settled(bench, () => unheard(bench) || !runsOf(bench).some((run) => run.phase === 'awaiting'));
+    await settled(bench, () => hasUnprocessedEvent(bench) || !runsOf(bench).some((run) => run.phase === 'awaiting'));
     if ((await bench.run(id)).outcome === 'failed' && mayFail(bench)) return;
     expect(runsOf(bench)).toMatchObject([{ id, phase: 'awaiting', question: { q: 1 } }]);
     expect(bench.code.checks.get(`${commitOf('one')} lockkeeper / production`)).toMatchObject({ conclusion: 'action_required', externalId: id });
@@ -40,7 +40,7 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
   'a broken policy is a failed check and starts nothing': async (bench) => {
     bench.code.commit(commitOf('one'), 'lockkeeper.yaml', 'version: 2\n');
     await bench.push('one', lines);
-    await settled(bench, () => unheard(bench));
+    await settled(bench, () => hasUnprocessedEvent(bench));
     expect(runsOf(bench)).toEqual([]);
     expect([...bench.code.checks.values()]).toMatchObject([{ name: 'lockkeeper / policy', conclusion: 'failure' }]);
   },
@@ -48,7 +48,7 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
   'a re-run runs once': async (bench) => {
     const first = await failed(bench);
     await bench.happens({ format: 2, event: 'check_run', action: 'rerequested', ...mona, check: { sha: commitOf('one'), externalId: first.id } });
-    await settled(bench, () => unheard(bench) || runsOf(bench).some((run) => run.phase !== 'done'));
+    await settled(bench, () => hasUnprocessedEvent(bench) || runsOf(bench).some((run) => run.phase !== 'done'));
     await rest(bench);
     const again = runsOf(bench).filter(({ retryOf }) => retryOf === first.id);
     expect(again).toHaveLength(1);
@@ -59,12 +59,12 @@ sweepFaults('wherever one fault falls (P6, I10, I11)', {
 
   'an untold pull request is released once, however often the schedule looks': async (bench) => {
     await bench.happens({ format: 2, event: 'push', ...mona, push: { branch: 'elsewhere', sha: commitOf('zero') } });
-    await settled(bench, () => unheard(bench));
+    await settled(bench, () => hasUnprocessedEvent(bench));
     bench.pull(7, 'one', lines);
     bench.code.updated.set(7, bench.clock.now() - 20 * 60_000);
     for (let times = 0; times < 3; times += 1) {
       bench.queues.deliver({ queue: 'control', at: bench.clock.now(), message: { format: 3, look: 'lost', group: 'schedule' } });
-      await settled(bench, () => unheard(bench) || runsOf(bench).some((run) => run.phase !== 'done'));
+      await settled(bench, () => hasUnprocessedEvent(bench) || runsOf(bench).some((run) => run.phase !== 'done'));
     }
     await rest(bench);
     expect(runsOf(bench)).toHaveLength(1);

@@ -15,12 +15,12 @@ const plans: Readonly<Record<string, readonly object[] | undefined>> = {
 type Commit = keyof typeof plans & string;
 
 /** A user action on a pull request, or a delivery of some queued messages. */
-type Move =
+type Action =
   | { readonly does: 'head'; readonly commit: Commit }
   | { readonly does: 'close' | 'reopen' }
   | { readonly does: 'deliver'; readonly picks: readonly number[] };
 
-const moves: fc.Arbitrary<Move> = fc.oneof(
+const actions: fc.Arbitrary<Action> = fc.oneof(
   { weight: 3, arbitrary: fc.record({ does: fc.constant('head' as const), commit: fc.constantFrom('one', 'two', 'elsewhere', 'none') }) },
   fc.record({ does: fc.constantFrom('close' as const, 'reopen' as const) }),
   { weight: 2, arbitrary: fc.record({ does: fc.constant('deliver' as const), picks: fc.array(fc.nat(99), { maxLength: 12 }) }) },
@@ -29,14 +29,14 @@ const moves: fc.Arbitrary<Move> = fc.oneof(
 const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** Changes the pull request and queues its event without processing it. */
-async function make(bench: Workbench, move: Move, head: { commit: Commit; open: boolean }): Promise<void> {
-  if (move.does === 'deliver') return deliver(bench, move.picks);
+async function perform(bench: Workbench, action: Action, head: { commit: Commit; open: boolean }): Promise<void> {
+  if (action.does === 'deliver') return deliver(bench, action.picks);
   const was = { ...head };
-  if (move.does === 'head') head.commit = move.commit;
-  else head.open = move.does === 'reopen';
+  if (action.does === 'head') head.commit = action.commit;
+  else head.open = action.does === 'reopen';
   bench.code.pulls.set(7, { number: 7, open: head.open, head: { sha: commitOf(head.commit), branch: 'feat-7', fork: false } });
-  if (move.does === 'head' && head.open) await bench.event('synchronize', 7, head.commit);
-  if (move.does !== 'head' && was.open !== head.open) await bench.event(head.open ? 'reopened' : 'closed', 7, head.commit);
+  if (action.does === 'head' && head.open) await bench.event('synchronize', 7, head.commit);
+  if (action.does !== 'head' && was.open !== head.open) await bench.event(head.open ? 'reopened' : 'closed', 7, head.commit);
 }
 
 /** Delivers messages in the chosen order and duplicates every fourth. */
@@ -51,12 +51,12 @@ async function deliver(bench: Workbench, picks: readonly number[]): Promise<void
 }
 
 /** The resources that a commit's plan creates, in the provider's format. */
-const demanded = (commit: Commit): string[] =>
+const expectedResources = (commit: Commit): string[] =>
   (plans[commit] ?? []).flatMap((line) => Object.entries((line as { things: Record<string, string> }).things).map(([name, value]) => `${name}=${value}`));
 
 describe('pull request events in any order', () => {
   test('converge on the head’s plan, or on no resources once closed (P6, I8, I10)', async () => {
-    const happening = fc.array(moves, { minLength: 1, maxLength: 10 });
+    const happening = fc.array(actions, { minLength: 1, maxLength: 10 });
     await fc.assert(
       fc.asyncProperty(happening, fc.array(fc.nat(99), { minLength: 20, maxLength: 20 }), async (story, order) => {
         const bench = openWorkbench();
@@ -64,14 +64,14 @@ describe('pull request events in any order', () => {
         const head: { commit: Commit; open: boolean } = { commit: 'one', open: true };
         bench.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: false } });
         await bench.event('opened', 7, 'one');
-        for (const move of story) await make(bench, move, head);
+        for (const action of story) await perform(bench, action, head);
         let at = 0;
         await bench.quiet((ready) => (order[at++ % order.length] as number) % ready);
 
         expect(disagreements(bench)).toEqual([]);
         if (!head.open) expect(bench.provider.names()).toEqual([]);
         // Orphans remain until pruned, so extra resources are allowed.
-        else if (plans[head.commit]) expect(bench.provider.names()).toEqual(expect.arrayContaining(demanded(head.commit)));
+        else if (plans[head.commit]) expect(bench.provider.names()).toEqual(expect.arrayContaining(expectedResources(head.commit)));
       }),
       { numRuns: 150 },
     );
@@ -109,14 +109,14 @@ plans:
 `;
 
   /** A pull request with both plans. `sendEvents` chooses the event order. */
-  async function both(tell: (bench: Workbench) => Promise<unknown>): Promise<Workbench> {
+  async function both(sendEvents: (bench: Workbench) => Promise<unknown>): Promise<Workbench> {
     const bench = openWorkbench();
     bench.code.tips.set('main', commitOf('tip'));
     bench.code.commit(commitOf('tip'), 'lockkeeper.yaml', policy);
     bench.code.commit(commitOf('one'), 'site.yaml', planOf([{ id: 'a', things: { site: '1' } }]));
     bench.code.commit(commitOf('one'), 'docs.yaml', planOf([{ id: 'a', things: { docs: '1' } }]));
     bench.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: false } });
-    await tell(bench);
+    await sendEvents(bench);
     await bench.quiet();
     return bench;
   }

@@ -10,6 +10,7 @@ steps:
   - command: plan
     expect: { exit: 0, drift: [{ kind: missing, says: [is discarded] }] }
   - push: true
-    expect: { status: complete, drift: [{ kind: missing, says: [is discarded] }], comment: [is discarded], ledger: { env: ["lockkeeper env:preview:feat:MODE"] } }
+    expect:
+      { status: complete, drift: [{ kind: missing, says: [is discarded] }], comment: [is discarded], ledger: { env: ["lockkeeper env:preview:feat:MODE"] } }
   - close: true
     expect: { status: complete, managed: 0, vercel: { MODE@preview/feat: null } }

@@ -8,4 +8,5 @@ steps:
     expect: { exit: 0 }
   - edit: [{ vercel.set: { key: MODE, branch: feat, value: edited } }]
   - close: true
-    expect: { status: complete, managed: 0, kept: ["~changed outside Lockkeeper, left unchanged"], vercel: { MODE@preview/feat: edited }, comment: [changed outside] }
+    expect:
+      { status: complete, managed: 0, kept: ["~changed outside Lockkeeper, left unchanged"], vercel: { MODE@preview/feat: edited }, comment: [changed outside] }

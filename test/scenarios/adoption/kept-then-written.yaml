@@ -9,7 +9,12 @@ steps:
   - push: true
     plan: [{ id: env, adapter: vercel, op: env, branch: feat, values: { MODE: ours } }]
     expect:
-      { status: failed, lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [has never been written by Lockkeeper] } }, vercel: { MODE@preview/feat: theirs }, writes: 0 }
+      {
+        status: failed,
+        lines: { env: { status: blocked, code: ADOPT_REQUIRED, says: [has never been written by Lockkeeper] } },
+        vercel: { MODE@preview/feat: theirs },
+        writes: 0,
+      }
   - command: apply --reconcile
     expect: { exit: 1, lines: { env: { code: ADOPT_REQUIRED } }, writes: 0 }
   - main: true

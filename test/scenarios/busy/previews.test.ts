@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { busySeconds } from '../../../shared/lifecycle/control/busy-provider.ts';
 import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
+import { createFixture, type ScenarioFixture } from '../fixture.ts';
 import { leakScan } from '../leaks.ts';
-import { code } from '../moves/code.ts';
+import { code } from '../moves/github.ts';
 import type { Scenario, Step } from '../scenario.ts';
-import { openStage, type Stage } from '../stage.ts';
 
 let cloud: ClockedCloud;
 beforeAll(async () => {
@@ -16,10 +16,10 @@ const plan = [
   { id: 'db', adapter: 'neon', op: 'branch' },
   { id: 'env', adapter: 'vercel', op: 'env', values: { DATABASE_URL: { from: 'db.connection_string' } } },
 ];
-const start = (settings: Scenario['settings'] = {}): Stage =>
-  openStage(cloud, { name: 'previews', rules: [], plan, settings, steps: [] } as unknown as Scenario);
-const open = (stage: Stage, branch = 'feat', step: Step = {}) => code.open.perform(stage, branch as never, step);
-const outcomes = ({ house }: Stage) => house.runs().map(({ outcome }) => outcome);
+const start = (settings: Scenario['settings'] = {}): ScenarioFixture =>
+  createFixture(cloud, { name: 'previews', rules: [], plan, settings, steps: [] } as unknown as Scenario);
+const open = (fixture: ScenarioFixture, branch = 'feat', step: Step = {}) => code.open.perform(fixture, branch as never, step);
+const outcomes = ({ house }: ScenarioFixture) => house.runs().map(({ outcome }) => outcome);
 const resets = () => cloud.sim.writes().filter(({ path }) => path.endsWith('/reset_password'));
 
 /** Each preview's variable holds the current password of its own branch, and no two branches share one. */
@@ -33,15 +33,15 @@ function expectOwnPasswords(count: number): void {
 
 describe('a busy project', () => {
   it('completes twenty pull requests that are opened at once, and removes them at once', async () => {
-    const stage = start({ neon: { operationMs: 8_000 }, vercel: { updateMs: 8_000 } });
+    const fixture = start({ neon: { operationMs: 8_000 }, vercel: { updateMs: 8_000 } });
     const branches = Array.from({ length: 20 }, (_, at) => `feat-${at}`);
-    for (const branch of branches) await open(stage, branch, { undelivered: true });
-    await stage.house.quiet();
+    for (const branch of branches) await open(fixture, branch, { undelivered: true });
+    await fixture.house.quiet();
     expectOwnPasswords(20);
-    for (const on of branches) await code.close.perform({ ...stage, on }, true as never, { undelivered: true });
-    await stage.house.quiet();
+    for (const on of branches) await code.close.perform({ ...fixture, on }, true as never, { undelivered: true });
+    await fixture.house.quiet();
     expectOwnPasswords(0);
-    expect(outcomes(stage)).toEqual(Array(40).fill('complete'));
+    expect(outcomes(fixture)).toEqual(Array(40).fill('complete'));
     expect(cloud.sim.writes().map(({ status }) => status)).toEqual(expect.arrayContaining([400, 423]));
   });
 
@@ -52,12 +52,12 @@ describe('a busy project', () => {
   });
 
   it('gets no request from a destroy during a long pause', async () => {
-    const stage = start();
-    await open(stage);
+    const fixture = start();
+    await open(fixture);
     cloud.sim.control.rule({ provider: 'neon', on: 'GET /**', fail: { status: 429, retryAfter: 3_600 } });
     const times: number[] = [];
-    stage.house.beforeRequest = async (_method, path) => void (path.includes('/branches') && times.push(cloud.clock.now()));
-    await code.close.perform(stage, true as never, {});
+    fixture.house.beforeRequest = async (_method, path) => void (path.includes('/branches') && times.push(cloud.clock.now()));
+    await code.close.perform(fixture, true as never, {});
     expect(times[1]).toBe(Number(times[0]) + 3_600_000);
     expectOwnPasswords(0);
   });
@@ -66,11 +66,11 @@ describe('a busy project', () => {
 describe('the password reset of a new Neon branch', () => {
   it.each(['before', 'after'] as const)('happens once if the worker crashes %s any request', async (fate) => {
     for (let call = 0; ; call++) {
-      const stage = start();
-      const { house } = stage;
+      const fixture = start();
+      const { house } = fixture;
       house.fates.plan(call, fate, (name) => name === 'provider.fetch' && house.lineAtWork() === 'db');
-      await open(stage);
-      expect(outcomes(stage)).toEqual(['complete']);
+      await open(fixture);
+      expect(outcomes(fixture)).toEqual(['complete']);
       expectOwnPasswords(1);
       expect(resets()).toHaveLength(1);
       if (house.fates.met() === undefined) return expect(call).toBeGreaterThan(8);
@@ -80,22 +80,22 @@ describe('the password reset of a new Neon branch', () => {
   it.each([{ drop: true }, { hang: true }, { nonsense: 'truncated' }, { fail: { status: 503 } }] as const)(
     'survives %j and duplicate messages',
     async (fault) => {
-      const stage = start();
-      const leaks = leakScan(stage);
+      const fixture = start();
+      const leaks = leakScan(fixture);
       cloud.sim.control.rule({ on: 'POST /**/reset_password', ...fault });
-      await open(stage, 'feat', { twice: true });
-      expect(outcomes(stage)).toEqual(['complete']);
+      await open(fixture, 'feat', { twice: true });
+      expect(outcomes(fixture)).toEqual(['complete']);
       expectOwnPasswords(1);
       expect(leaks({})).toEqual([]);
     },
   );
 
   it('is done by the next run if a failed run leaves the branch behind', async () => {
-    const stage = start();
+    const fixture = start();
     cloud.sim.control.rule({ provider: 'neon', on: ['POST /**/reset_password', 'DELETE /**'], times: 2, fail: { status: 403 } });
-    await open(stage);
-    await code.push.perform(stage, true as never, {});
-    expect(outcomes(stage)).toEqual(['failed', 'complete']);
+    await open(fixture);
+    await code.push.perform(fixture, true as never, {});
+    expect(outcomes(fixture)).toEqual(['failed', 'complete']);
     expectOwnPasswords(1);
   });
 });

@@ -18,7 +18,7 @@ const github = z.strictObject({
 });
 /** An environment's policy block. Approvers are logins or `team organization/slug`. */
 const block = z.looseObject({ approvers: z.array(z.string()).optional() });
-const given = z.strictObject({
+const decisionSchema = z.strictObject({
   by: z.string(),
   through: z.enum(['aws', 'github', 'slack', 'machine']).default('aws'),
   verdict: z.enum(['approve', 'reject']).default('approve'),
@@ -44,7 +44,7 @@ const row = z.strictObject({
     .prefault({}),
   github: github.default({}),
   before: z.enum(['expired', 'frozen', 'superseded', 'broken']).optional(),
-  decisions: z.array(z.union([z.string().transform((by) => given.parse({ by })), given])),
+  decisions: z.array(z.union([z.string().transform((by) => decisionSchema.parse({ by })), decisionSchema])),
   is: z.enum(['complete', 'awaiting', 'rejected', 'expired', 'superseded']),
   refused: z.record(z.string(), z.string()).default({}),
   approved: z.array(z.string()).default([]),
@@ -53,7 +53,7 @@ type Row = z.output<typeof row>;
 
 const table = z.array(row).parse(parse(readFileSync(new URL('table.yaml', import.meta.url), 'utf8')));
 
-const usual: Readonly<Record<string, Permission>> = { ada: 'admin', kim: 'admin', mona: 'maintain', bob: 'write', eve: 'read', 'deploy-bot': 'write' };
+const defaultRoles: Readonly<Record<string, Permission>> = { ada: 'admin', kim: 'admin', mona: 'maintain', bob: 'write', eve: 'read', 'deploy-bot': 'write' };
 const everybody = ['ada', 'bob', 'eve', 'kim', 'mona'];
 
 const memberOf = (login: string): string => `U0${login.toUpperCase().replaceAll(/[^A-Z0-9]/g, '0')}00000`;
@@ -64,17 +64,17 @@ const written = ({ approvers, ...rest }: Row['production']) => ({ ...rest, ...(a
 
 /** An unused environment maps all users to principals without making them production approvers. */
 function policyOf({ production, others }: Row): string {
-  const environments = Object.fromEntries(Object.entries({ production, ...others }).map(([name, said]) => [name, written(said)]));
+  const environments = Object.fromEntries(Object.entries({ production, ...others }).map(([name, settings]) => [name, written(settings)]));
   return JSON.stringify({ version: 1, environments: { nowhere: { approvers: everybody.map(approver) }, ...environments } });
 }
 
-function atGithub({ code }: Workbench, { roles: now = {}, bots = [], teams = {} }: z.output<typeof github>): void {
+function configureGitHub({ code }: Workbench, { roles: now = {}, bots = [], teams = {} }: z.output<typeof github>): void {
   for (const [login, role] of Object.entries(now)) code.people.set(login, role);
   for (const login of bots) code.bots.add(login);
   for (const [team, members] of Object.entries(teams)) code.teams.set(team, members);
 }
 
-async function befall(bench: Workbench, run: Run, what: Row['before']): Promise<void> {
+async function applyPrecondition(bench: Workbench, run: Run, what: Row['before']): Promise<void> {
   const by = { name: 'mona', through: 'github' } as const;
   const at = new Date(bench.clock.now()).toISOString();
   if (what === 'frozen')
@@ -85,7 +85,7 @@ async function befall(bench: Workbench, run: Run, what: Row['before']): Promise<
   if (what === 'superseded') await askedRun(bench, [{ id: 'a', things: { x: '2' } }], 'two', { environment: run.environment, scope: run.scope });
 }
 
-function personOf({ by, through, as }: z.output<typeof given>): Person {
+function personOf({ by, through, as }: z.output<typeof decisionSchema>): Person {
   if (through === 'aws') return { name: by, through, principal: as ?? principalOf(by.toLowerCase()) };
   return through === 'slack' ? { name: by, through, principal: as ?? memberOf(by) } : { name: by, through };
 }
@@ -94,11 +94,11 @@ function personOf({ by, through, as }: z.output<typeof given>): Person {
 async function play(bench: Workbench, run: Run, decisions: Row['decisions']): Promise<Run> {
   for (const one of decisions) {
     await writeAnswer(bench, run, one.verdict, personOf(one));
-    atGithub(bench, one.meanwhile ?? {});
-    const silent = (question: keyof CodeHost) => {
-      if (question === one.down) throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub does not answer' });
+    configureGitHub(bench, one.meanwhile ?? {});
+    const failLookup = (method: keyof CodeHost) => {
+      if (method === one.down) throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub does not answer' });
     };
-    bench.code.onAsk = one.down ? silent : undefined;
+    bench.code.onAsk = one.down ? failLookup : undefined;
     await wake(bench, run);
     await bench.quiet();
   }
@@ -114,22 +114,22 @@ describe('the decision table', () => {
   test.each(table.map((one) => [one.row, one] as const))('%s', async (_name, one) => {
     const bench = openWorkbench(one.stack);
     putPolicy(bench, policyOf(one));
-    atGithub(bench, { roles: usual });
-    atGithub(bench, one.github);
+    configureGitHub(bench, { roles: defaultRoles });
+    configureGitHub(bench, one.github);
     bench.code.authors.set(commitOf('one'), one.run.author);
     const { environment, writes, by } = one.run;
     const changes = [{ id: 'a', things: { x: '1' }, ...(writes && { environment: writes }) }];
     const scope = environment === 'production' ? 'main' : 'branch-x';
-    const asked = await askedRun(bench, changes, 'one', { environment, scope, ...(by && { triggeredBy: by }) });
-    expect(asked.phase).toBe('awaiting');
-    await befall(bench, asked, one.before);
+    const pending = await askedRun(bench, changes, 'one', { environment, scope, ...(by && { triggeredBy: by }) });
+    expect(pending.phase).toBe('awaiting');
+    await applyPrecondition(bench, pending, one.before);
 
-    const stands = await play(bench, asked, one.decisions);
+    const result = await play(bench, pending, one.decisions);
 
-    expect(stands.phase === 'awaiting' ? 'awaiting' : stands.outcome).toBe(one.is);
+    expect(result.phase === 'awaiting' ? 'awaiting' : result.outcome).toBe(one.is);
     expect(bench.provider.writes).toHaveLength(one.is === 'complete' ? 1 : 0);
-    expect(stands.approvals?.by ?? []).toEqual(one.is === 'awaiting' && one.before === undefined ? one.approved : (stands.approvals?.by ?? []));
-    const told = bench.logged.filter(({ message }) => message === 'decision ignored').map(({ fields = {} }) => [fields['person'], fields['code']]);
-    expect(Object.fromEntries(told)).toEqual(one.refused);
+    expect(result.approvals?.by ?? []).toEqual(one.is === 'awaiting' && one.before === undefined ? one.approved : (result.approvals?.by ?? []));
+    const refusals = bench.logged.filter(({ message }) => message === 'decision ignored').map(({ fields = {} }) => [fields['person'], fields['code']]);
+    expect(Object.fromEntries(refusals)).toEqual(one.refused);
   });
 });

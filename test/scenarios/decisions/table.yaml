@@ -27,7 +27,13 @@
 - { row: "The committer cannot approve", run: { author: [eve, ADA] }, decisions: [ada], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
 - { row: "The author can reject", run: { author: [ada] }, decisions: [{ by: ada, verdict: reject }], is: rejected }
 - { row: "The user who started the run cannot approve", run: { by: ada }, decisions: [ada], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
-- { row: "The user who started the run cannot approve on GitHub", run: { by: ada }, decisions: [{ by: ada, through: github }], is: awaiting, refused: { ada: NOT_AN_APPROVER } }
+- {
+    row: "The user who started the run cannot approve on GitHub",
+    run: { by: ada },
+    decisions: [{ by: ada, through: github }],
+    is: awaiting,
+    refused: { ada: NOT_AN_APPROVER },
+  }
 - {
     row: "A listed author cannot approve",
     production: { approvers: [ada, mona] },
@@ -102,14 +108,14 @@
     refused: { ada: APPROVER_NOT_A_PERSON },
   }
 - { row: "An installation ignores a local user", decisions: [{ by: ada, through: machine }], is: awaiting, refused: { ada: APPROVER_NOT_A_PERSON } }
+- { row: "The local user decides a local run", stack: embedded, run: { author: [kim], by: kim }, decisions: [{ by: kim, through: machine }], is: complete }
 - {
-    row: "The local user decides a local run",
+    row: "One local approval is enough even if two are required",
     stack: embedded,
-    run: { author: [kim], by: kim },
+    production: { required: 2 },
     decisions: [{ by: kim, through: machine }],
     is: complete,
   }
-- { row: "One local approval is enough even if two are required", stack: embedded, production: { required: 2 }, decisions: [{ by: kim, through: machine }], is: complete }
 
 # Former members
 - {
@@ -211,12 +217,7 @@
     decisions: [ada, kim],
     is: complete,
   }
-- {
-    row: "One rejection overrides two approvals",
-    production: { required: 3 },
-    decisions: [ada, mona, { by: kim, verdict: reject }],
-    is: rejected,
-  }
+- { row: "One rejection overrides two approvals", production: { required: 3 }, decisions: [ada, mona, { by: kim, verdict: reject }], is: rejected }
 - {
     row: "An unauthorized rejection has no effect",
     production: { required: 2 },
@@ -251,7 +252,13 @@
     is: awaiting,
     refused: { ada: NOT_AN_APPROVER },
   }
-- { row: "A production approver approves a preview that writes production", production: { approvers: [bob] }, run: { environment: preview, writes: production }, decisions: [bob], is: complete }
+- {
+    row: "A production approver approves a preview that writes production",
+    production: { approvers: [bob] },
+    run: { environment: preview, writes: production },
+    decisions: [bob],
+    is: complete,
+  }
 - {
     row: "An approver of only one of two environments cannot approve",
     production: { approvers: [ada, bob] },

@@ -61,16 +61,21 @@ import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../support/ports/cli-api.ts';
+import { drainQueues, type Outcome, planPath, principalOf, requestedDigests, type ScenarioFixture } from '../fixture.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
-import { askedDigests, type Outcome, planPath, principalOf, type Stage, settle } from '../stage.ts';
 import { consoleOf, driftIngest, driftRead } from './drift-read.ts';
 
 const stack = 'lockkeeper';
 const repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
 const aborted = AbortSignal.abort();
 /** The flags that whatever is printed to be typed gets: those of the stack, or none on a machine. */
-const typedOn = ({ scenario }: Stage): Typed => ({ sim: false, local: false, stateDir: '.lockkeeper', ...(scenario.host === 'machine' ? {} : { stack }) });
+const typedOn = ({ scenario }: ScenarioFixture): Typed => ({
+  sim: false,
+  local: false,
+  stateDir: '.lockkeeper',
+  ...(scenario.host === 'machine' ? {} : { stack }),
+});
 /** Nobody waits: everything has come to rest before anybody looks. */
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: aborted };
 
@@ -79,85 +84,85 @@ export const command = {
    * A command line without the program's name. `$digest` is the first twelve digits of the newest question's digest, `$digest1` of the first one's, `$run` the newest
    * run, `$commit1` the first commit that a step made. `--branch`, `--sha`, `--pr` and `--env` not given are those of the pull request at hand, and `preview`.
    */
-  command: move(z.string(), async (stage, line, step) => {
+  command: move(z.string(), async (fixture, line, step) => {
     try {
-      const answer = await perform(stage, invocationOf(stage, line), step);
-      printDiagnostics(consoleOf(stage).reporter, answer);
+      const answer = await perform(fixture, invocationOf(fixture, line), step);
+      printDiagnostics(consoleOf(fixture).reporter, answer);
       const text = answer.text({ paint: painter(false), colour: false, width: 100 });
-      stage.printed.push(text, JSON.stringify(answer.document));
+      fixture.printed.push(text, JSON.stringify(answer.document));
       return { answer, exit: answer.exit, ...(answer.problem ? { problem: answer.problem } : {}) };
     } catch (error) {
       const problem = problemOf(error);
       if (problem.code === 'INTERNAL') throw error;
-      await settle(stage, step); // what it had queued before it stopped is delivered all the same
-      stage.printed.push(`${problem.code} ${problem.message} ${problem.hint ?? ''}`);
+      await drainQueues(fixture, step); // what it had queued before it stopped is delivered all the same
+      fixture.printed.push(`${problem.code} ${problem.message} ${problem.hint ?? ''}`);
       return { problem, exit: codes[problem.code].exit || 1 } satisfies Outcome;
     }
   }),
 } as const;
 
-function invocationOf(stage: Stage, line: string): Invocation {
-  const newest = stage.house.runs().at(-1);
-  const asking = stage.house.runs().findLast((run) => run.question !== undefined);
+function invocationOf(fixture: ScenarioFixture, line: string): Invocation {
+  const newest = fixture.house.runs().at(-1);
+  const asking = fixture.house.runs().findLast((run) => run.question !== undefined);
   const typed = [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, whole, word]) => whole ?? word ?? '');
   const words = typed.map((word) =>
     word
-      .replace(/\$digest(\d+)/, (_, number) => askedDigests(stage)[Number(number) - 1]?.slice(0, 12) ?? '')
+      .replace(/\$digest(\d+)/, (_, number) => requestedDigests(fixture)[Number(number) - 1]?.slice(0, 12) ?? '')
       .replace('$digest', asking?.question?.digest.slice(0, 12) ?? '')
       .replace('$run', newest?.id ?? '')
-      .replace(/\$commit(\d+)/, (_, number) => stage.commits[Number(number) - 1] ?? ''),
+      .replace(/\$commit(\d+)/, (_, number) => fixture.commits[Number(number) - 1] ?? ''),
   );
   const parsed = parseCommandLine(words, 'scenario');
   if (!('invocation' in parsed)) throw new Error(`${line} prints a text and does nothing`);
   return parsed.invocation;
 }
 
-const storeOf = ({ house }: Stage): Store => house.world();
-const stackOf = ({ house }: Stage, step: Step): DeployedStack => stackAs(house.world(), principalOf(step.as ?? 'kim'));
+const storeOf = ({ house }: ScenarioFixture): Store => house.world();
+const stackOf = ({ house }: ScenarioFixture, step: Step): DeployedStack => stackAs(house.world(), principalOf(step.as ?? 'kim'));
 
-async function perform(stage: Stage, invocation: Invocation, step: Step): Promise<Answer> {
+async function perform(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
   const { command: name } = invocation;
-  if (name === 'validate') return validated(stage, invocation);
-  if (name === 'init') return begun(stage, invocation, step);
-  if (name === 'absorb') return absorbed(stage, invocation, step);
+  if (name === 'validate') return validated(fixture, invocation);
+  if (name === 'init') return begun(fixture, invocation, step);
+  if (name === 'absorb') return absorbed(fixture, invocation, step);
   if (name === 'plan' || name === 'apply' || name === 'destroy' || name === 'prune' || name === 'recover')
-    return start(stage, { ...invocation, command: name }, step);
+    return start(fixture, { ...invocation, command: name }, step);
   if (name === 'adopt' || name === 'accept' || name === 'reconcile' || name === 'recreate')
-    return start(stage, { ...invocation, command: 'apply' }, step, saidOf(invocation, name));
-  if (name === 'approve' || name === 'reject') return answer(stage, { ...invocation, command: name }, step);
-  if (name === 'withdraw') return withdrawn(stage, invocation, step);
-  if (name === 'cancel' || name === 'undo') return aboutRun(stage, { ...invocation, command: name }, step);
-  if (name === 'retry') return again(stage, invocation, step);
-  if (name === 'confirm') return confirmed(stage, invocation, step);
-  if (name === 'freeze' || name === 'unfreeze') return frozen(stage, { ...invocation, command: name }, step);
-  if (invocation.ingest !== undefined) return driftIngest(stage, invocation);
-  if (name === 'drift') return driftRead(stage, invocation, whereabouts(stage, invocation), await personOf(stage, step, false), step);
-  if (name === 'runs') return runs(viewOf(stage, invocation));
-  if (name === 'log') return log(viewOf(stage, invocation));
-  if (name === 'words' || name === 'tool-output') return words(viewOf(stage, invocation));
-  if (name === 'diff') return diffPlans(viewOf(stage, invocation));
-  if (name === 'show') return shown(stage, invocation);
-  if (name === 'receipt' && invocation.run !== undefined) return receiptOfRun(viewOf(stage, invocation));
+    return start(fixture, { ...invocation, command: 'apply' }, step, saidOf(invocation, name));
+  if (name === 'approve' || name === 'reject') return answer(fixture, { ...invocation, command: name }, step);
+  if (name === 'withdraw') return withdrawn(fixture, invocation, step);
+  if (name === 'cancel' || name === 'undo') return aboutRun(fixture, { ...invocation, command: name }, step);
+  if (name === 'retry') return again(fixture, invocation, step);
+  if (name === 'confirm') return confirmed(fixture, invocation, step);
+  if (name === 'freeze' || name === 'unfreeze') return frozen(fixture, { ...invocation, command: name }, step);
+  if (invocation.ingest !== undefined) return driftIngest(fixture, invocation);
+  if (name === 'drift') return driftRead(fixture, invocation, whereabouts(fixture, invocation), await personOf(fixture, step, false), step);
+  if (name === 'runs') return runs(viewOf(fixture, invocation));
+  if (name === 'log') return log(viewOf(fixture, invocation));
+  if (name === 'words' || name === 'tool-output') return words(viewOf(fixture, invocation));
+  if (name === 'diff') return diffPlans(viewOf(fixture, invocation));
+  if (name === 'show') return shown(fixture, invocation);
+  if (name === 'receipt' && invocation.run !== undefined) return receiptOfRun(viewOf(fixture, invocation));
   throw new Error(`scenarios do not know the command ${name} yet: test/scenarios/moves/command.ts`);
 }
 
-const viewOf = (stage: Stage, invocation: Invocation): View => ({ ...invocation, store: storeOf(stage), repository, typed: invocation });
+const viewOf = (fixture: ScenarioFixture, invocation: Invocation): View => ({ ...invocation, store: storeOf(fixture), repository, typed: invocation });
 
 /** A plan by its digest, else what is managed where somebody stands. */
-function shown(stage: Stage, invocation: Invocation): Promise<Answer> {
-  if (invocation.digest !== undefined) return showPlan(viewOf(stage, invocation));
-  const { environment, branch, commit, pullRequest } = whereabouts(stage, invocation);
+function shown(fixture: ScenarioFixture, invocation: Invocation): Promise<Answer> {
+  if (invocation.digest !== undefined) return showPlan(viewOf(fixture, invocation));
+  const { environment, branch, commit, pullRequest } = whereabouts(fixture, invocation);
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const address = { repository: repository.id, plan: 'main', environment, scope };
   return show(
-    storeOf(stage),
+    storeOf(fixture),
     { repository, folder: '', plan: 'main', environment, scope, branch, sha: commit, key: scopeKey(address), path: scopePath(address) },
     invocation,
   );
 }
 
 /** Judges the plan file and the policy as they lie in somebody's folder. */
-function validated({ plan, house }: Stage, invocation: Invocation): Answer {
+function validated({ plan, house }: ScenarioFixture, invocation: Invocation): Answer {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   try {
     const [repository] = house.sim.state().github.repositories;
@@ -171,14 +176,14 @@ function validated({ plan, house }: Stage, invocation: Invocation): Answer {
 }
 
 /** Writes the plan file in somebody's folder: the next push has it. */
-async function begun(stage: Stage, invocation: Invocation, step: Step): Promise<Answer> {
+async function begun(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   const path = join(folder, planPath);
   try {
-    if (stage.plan !== 'none') writeFileSync(path, stage.plan);
-    const answer = await initialize(invocation, { cwd: folder }, () => start(stage, { ...invocation, command: 'plan' }, step));
-    if (!invocation.dryRun) stage.plan = readFileSync(path, 'utf8');
-    stage.printed.push(stage.plan);
+    if (fixture.plan !== 'none') writeFileSync(path, fixture.plan);
+    const answer = await initialize(invocation, { cwd: folder }, () => start(fixture, { ...invocation, command: 'plan' }, step));
+    if (!invocation.dryRun) fixture.plan = readFileSync(path, 'utf8');
+    fixture.printed.push(fixture.plan);
     return answer;
   } finally {
     rmSync(folder, { recursive: true });
@@ -186,20 +191,20 @@ async function begun(stage: Stage, invocation: Invocation, step: Step): Promise<
 }
 
 /** Writes what is live into the plan file in somebody's folder, which the next push has. */
-async function absorbed(stage: Stage, invocation: Invocation, step: Step): Promise<Answer> {
-  const planned = await start(stage, { ...invocation, command: 'plan' }, step);
+async function absorbed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
+  const planned = await start(fixture, { ...invocation, command: 'plan' }, step);
   const { line = '', plan } = invocation;
-  const { body, absorbed: values, left } = absorbInto(Buffer.from(stage.plan), plan, line, planned);
-  stage.plan = body.toString('utf8');
-  stage.printed.push(stage.plan);
+  const { body, absorbed: values, left } = absorbInto(Buffer.from(fixture.plan), plan, line, planned);
+  fixture.plan = body.toString('utf8');
+  fixture.printed.push(fixture.plan);
   return absorbAnswer(invocation, { absorbed: values, left }, '');
 }
 
 /** What `git` says of the folder in which somebody types, with the flags over it. */
-function whereabouts(stage: Stage, { env, pr, branch, sha }: Invocation) {
-  const pull = stage.pulls.get(stage.on);
+function whereabouts(fixture: ScenarioFixture, { env, pr, branch, sha }: Invocation) {
+  const pull = fixture.pulls.get(fixture.on);
   const number = pr ?? (branch === undefined && pull?.number ? pull.number : undefined);
-  const state = stage.house.sim.state().github.repositories[0];
+  const state = fixture.house.sim.state().github.repositories[0];
   const on = branch ?? pull?.branch ?? 'main';
   return {
     environment: env ?? 'preview',
@@ -209,50 +214,50 @@ function whereabouts(stage: Stage, { env, pr, branch, sha }: Invocation) {
   };
 }
 
-async function personOf(stage: Stage, step: Step, needed: boolean): Promise<Asker['person']> {
+async function personOf(fixture: ScenarioFixture, step: Step, needed: boolean): Promise<Asker['person']> {
   const principal = principalOf(step.as ?? 'kim');
-  const name = loginForPrincipal(policyFrom(fetched(stage)), principal);
+  const name = loginForPrincipal(policyFrom(fetched(fixture)), principal);
   if (name === undefined && needed) throw unmappedPrincipalError(principal);
   return { principal, ...(name === undefined ? {} : { name }) };
 }
 
 /** `lockkeeper.yaml` of the default branch, as a clone has it that fetches whenever it can. */
-function fetched({ house }: Stage): string | undefined {
+function fetched({ house }: ScenarioFixture): string | undefined {
   const [place] = house.sim.state().github.repositories;
   return place?.commits[place.branches['main'] ?? '']?.files['lockkeeper.yaml'];
 }
 
 const recreated = ({ recreate }: Invocation) => (recreate ? { recreate: [...recreate] } : {});
 
-async function start(stage: Stage, invocation: Invocation & { command: RunCommand }, step: Step, said?: Said): Promise<Answer> {
+async function start(fixture: ScenarioFixture, invocation: Invocation & { command: RunCommand }, step: Step, said?: Said): Promise<Answer> {
   const { command: intent, reconcile, plan: path } = invocation;
-  const where = whereabouts(stage, invocation);
+  const where = whereabouts(fixture, invocation);
   const told = { ...ledgerOptions(invocation), ...recreated(invocation) };
-  if (stage.scenario.host === 'machine') return startHere(stage, invocation, where, step, said);
-  await personOf(stage, step, intent !== 'plan');
-  return asked(stage, { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) }, step);
+  if (fixture.scenario.host === 'machine') return startHere(fixture, invocation, where, step, said);
+  await personOf(fixture, step, intent !== 'plan');
+  return asked(fixture, { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) }, step);
 }
 
 /** Asks the stack, lets everything come to rest, and reads its answer. */
-async function asked(stage: Stage, question: Asked, step: Step, about?: 'cancel' | 'undo'): Promise<Answer> {
-  const id = await sendCommand(stackOf(stage, step), question);
+async function asked(fixture: ScenarioFixture, question: Asked, step: Step, about?: 'cancel' | 'undo'): Promise<Answer> {
+  const id = await sendCommand(stackOf(fixture, step), question);
   if (step.unheard) return unheard;
-  await settle(stage, step);
-  return answerOf(stage, await startedRun(storeOf(stage), id, patience), about);
+  await drainQueues(fixture, step);
+  return answerOf(fixture, await startedRun(storeOf(fixture), id, patience), about);
 }
 
 async function startHere(
-  stage: Stage,
+  fixture: ScenarioFixture,
   invocation: Invocation & { command: RunCommand },
   where: ReturnType<typeof whereabouts>,
   step: Step,
   said?: Said,
 ): Promise<Answer> {
   const { command: intent, reconcile, local } = invocation;
-  const store = storeOf(stage);
-  const { stack: beside } = await loadPolicy(stage.house.world(), repository);
-  const object = `plans/${createHash('sha256').update(stage.plan).digest('hex')}.yaml`;
-  if (!worksFromLedger(intent)) await store.objects.put(object, stage.plan, { ifAbsent: true });
+  const store = storeOf(fixture);
+  const { stack: beside } = await loadPolicy(fixture.house.world(), repository);
+  const object = `plans/${createHash('sha256').update(fixture.plan).digest('hex')}.yaml`;
+  if (!worksFromLedger(intent)) await store.objects.put(object, fixture.plan, { ifAbsent: true });
   const { pullRequest, branch } = where;
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const plan = { name: 'main', path: planPath, ...(worksFromLedger(intent) ? {} : { object }) };
@@ -277,15 +282,15 @@ async function startHere(
     options: said ? optionsForLineCommand(options, said) : options,
     ...where,
   });
-  await settle(stage, step);
-  return answerOf(stage, id);
+  await drainQueues(fixture, step);
+  return answerOf(fixture, id);
 }
 
-async function answerOf(stage: Stage, id: string, about?: 'cancel' | 'undo'): Promise<Answer> {
-  const run = await stage.house.run(id);
+async function answerOf(fixture: ScenarioFixture, id: string, about?: 'cancel' | 'undo'): Promise<Answer> {
+  const run = await fixture.house.run(id);
   if (!rests(run)) throw new Error(`run ${id} has not come to rest: it is ${run.phase}`);
-  const report = await reportOfRun(storeOf(stage), run);
-  return about === 'cancel' ? answerOfCancel(report, typedOn(stage)) : runAnswer(report, typedOn(stage), await planFacts(storeOf(stage), run));
+  const report = await reportOfRun(storeOf(fixture), run);
+  return about === 'cancel' ? answerOfCancel(report, typedOn(fixture)) : runAnswer(report, typedOn(fixture), await planFacts(storeOf(fixture), run));
 }
 
 /** What somebody typed, and nobody heard of yet. */
@@ -297,112 +302,112 @@ const give: Give = async (store, run, question, given) => {
   return stands;
 };
 
-async function answer(stage: Stage, invocation: Invocation & { command: 'approve' | 'reject' }, step: Step): Promise<Answer> {
-  const here = stage.scenario.host === 'machine';
+async function answer(fixture: ScenarioFixture, invocation: Invocation & { command: 'approve' | 'reject' }, step: Step): Promise<Answer> {
+  const here = fixture.scenario.host === 'machine';
   const person = here
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
-    : ({ ...((await personOf(stage, step, true)) as { name: string; principal: string }), through: 'aws' } as const);
+    : ({ ...((await personOf(fixture, step, true)) as { name: string; principal: string }), through: 'aws' } as const);
   const given = { verdict: invocation.command, person };
-  const note = (text: string) => void stage.printed.push(text);
+  const note = (text: string) => void fixture.printed.push(text);
   const { run, q, digest } = await answered(
-    storeOf(stage),
+    storeOf(fixture),
     repository.id,
     invocation.digest ?? '',
     given,
     note,
-    here ? give : giveThrough(stackOf(stage, step)),
+    here ? give : giveThrough(stackOf(fixture, step)),
   );
   if (step.unheard) return unheard;
-  await settle(stage, step);
-  const rested = (await stage.house.run(run.id)) satisfies Run;
+  await drainQueues(fixture, step);
+  const rested = (await fixture.house.run(run.id)) satisfies Run;
   if (!here && rested.phase === 'awaiting' && rested.question?.q === q) {
-    await untilHeard(stackOf(stage, step), { run: run.id, q, digest }, { person }, patience);
+    await untilHeard(stackOf(fixture, step), { run: run.id, q, digest }, { person }, patience);
   }
-  return answerOfVerdict(invocation.command, await reportOfRun(storeOf(stage), rested), typedOn(stage));
+  return answerOfVerdict(invocation.command, await reportOfRun(storeOf(fixture), rested), typedOn(fixture));
 }
 
 /** A stack judges who says it; on a machine it is whoever sits there. */
-async function confirmed(stage: Stage, invocation: Invocation, step: Step): Promise<Answer> {
+async function confirmed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
   const { line = '', plan: path } = invocation;
-  const where = whereabouts(stage, invocation);
-  if (stage.scenario.host !== 'machine') {
-    await personOf(stage, step, true);
+  const where = whereabouts(fixture, invocation);
+  if (fixture.scenario.host !== 'machine') {
+    await personOf(fixture, step, true);
     const said = { verb: 'confirm', line } as const;
-    return asked(stage, { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where }, step);
+    return asked(fixture, { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where }, step);
   }
-  const store = storeOf(stage);
+  const store = storeOf(fixture);
   const { environment, branch, pullRequest } = where;
   const name = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const scope = scopeKey({ repository: repository.id, plan: 'main', environment, scope: name });
   const found = await findStep(store, scope, line);
   const word = { by: { name: step.as ?? 'kim', through: 'machine' as const }, start: store.ids.fresh(), at: new Date(store.clock.now()).toISOString() };
-  if (!('done' in found)) await confirmStep(stage.house.world(), scope, found, word);
-  await settle(stage, step);
-  return answerOf(stage, 'done' in found ? found.run : found.run.id);
+  if (!('done' in found)) await confirmStep(fixture.house.world(), scope, found, word);
+  await drainQueues(fixture, step);
+  return answerOf(fixture, 'done' in found ? found.run : found.run.id);
 }
 
 /** Says of an environment that it is frozen, or no longer: as `--stack` does, or as whoever sits at the machine. */
-async function frozen(stage: Stage, invocation: Invocation & { command: 'freeze' | 'unfreeze' }, step: Step): Promise<Answer> {
-  const store = storeOf(stage);
+async function frozen(fixture: ScenarioFixture, invocation: Invocation & { command: 'freeze' | 'unfreeze' }, step: Step): Promise<Answer> {
+  const store = storeOf(fixture);
   const { command: intent, env: environment = '', plan: path } = invocation;
   const now = store.clock.now();
   const said = freezeSaid(invocation, now);
   const before = await readFreeze(store, repository.id, environment);
-  if (stage.scenario.host === 'machine') {
-    const policy = await loadPolicy(stage.house.world(), repository);
+  if (fixture.scenario.host === 'machine') {
+    const policy = await loadPolicy(fixture.house.world(), repository);
     const word = { by: { name: step.as ?? 'kim', through: 'machine' as const }, start: store.ids.fresh(), at: new Date(now).toISOString() };
     await setFreeze(store, { policy, repository, environment }, said, word);
-    await settle(stage, step);
+    await drainQueues(fixture, step);
   } else {
-    await personOf(stage, step, true);
-    const { branch, commit } = whereabouts(stage, invocation);
+    await personOf(fixture, step, true);
+    const { branch, commit } = whereabouts(fixture, invocation);
     const question = { intent, owner: demo.owner, name: demo.repository, path, environment, branch, commit, reconcile: false } as const;
-    const id = await sendCommand(stackOf(stage, step), said === 'thaw' ? question : { ...question, freeze: said });
-    await settle(stage, step);
+    const id = await sendCommand(stackOf(fixture, step), said === 'thaw' ? question : { ...question, freeze: said });
+    await drainQueues(fixture, step);
     await doneCommand(store, id, patience);
   }
-  return freezeAnswer(environment, { current: await readFreeze(store, repository.id, environment), before }, typedOn(stage));
+  return freezeAnswer(environment, { current: await readFreeze(store, repository.id, environment), before }, typedOn(fixture));
 }
 
-async function again(stage: Stage, invocation: Invocation, step: Step): Promise<Answer> {
-  const found = await findRun(storeOf(stage), repository.id, invocation.run ?? '');
-  if (stage.scenario.host === 'machine') {
-    const id = await retryRun(storeOf(stage), { ...found, options: { ...found.options, busy: 'fail' } });
-    await settle(stage, step);
-    return answerOf(stage, id);
+async function again(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
+  const found = await findRun(storeOf(fixture), repository.id, invocation.run ?? '');
+  if (fixture.scenario.host === 'machine') {
+    const id = await retryRun(storeOf(fixture), { ...found, options: { ...found.options, busy: 'fail' } });
+    await drainQueues(fixture, step);
+    return answerOf(fixture, id);
   }
-  await personOf(stage, step, true);
+  await personOf(fixture, step, true);
   const { id, plan, environment, branch, commit } = found;
   const question = { intent: 'retry', again: id, path: plan.path, environment, branch, commit, reconcile: false } as const;
-  return asked(stage, { ...question, owner: demo.owner, name: demo.repository }, step);
+  return asked(fixture, { ...question, owner: demo.owner, name: demo.repository }, step);
 }
 
 /** A stack judges who stops or undoes a run; on a machine it is whoever sits there. */
-async function aboutRun(stage: Stage, invocation: Invocation & { command: 'cancel' | 'undo' }, step: Step): Promise<Answer> {
+async function aboutRun(fixture: ScenarioFixture, invocation: Invocation & { command: 'cancel' | 'undo' }, step: Step): Promise<Answer> {
   const { command: intent, restore } = invocation;
-  const store = storeOf(stage);
+  const store = storeOf(fixture);
   const found = await findRun(store, repository.id, invocation.run ?? '');
   const { id: again, plan, environment, branch, commit } = found;
-  if (stage.scenario.host === 'machine') {
+  if (fixture.scenario.host === 'machine') {
     const id = intent === 'undo' ? await undoRun(store, found, { busy: 'fail', restore }) : again;
     if (intent === 'cancel') await cancelRun(store, found, { name: step.as ?? 'kim' });
-    await settle(stage, step);
-    return answerOf(stage, id, intent);
+    await drainQueues(fixture, step);
+    return answerOf(fixture, id, intent);
   }
-  await personOf(stage, step, true);
+  await personOf(fixture, step, true);
   const question = { intent, again, path: plan.path, environment, branch, commit, reconcile: false, owner: demo.owner, name: demo.repository } as const;
-  return asked(stage, { ...question, ...(restore && { restore }) }, step, intent);
+  return asked(fixture, { ...question, ...(restore && { restore }) }, step, intent);
 }
 
-async function withdrawn(stage: Stage, { digest = '' }: Invocation, step: Step): Promise<Answer> {
-  const here = stage.scenario.host === 'machine';
+async function withdrawn(fixture: ScenarioFixture, { digest = '' }: Invocation, step: Step): Promise<Answer> {
+  const here = fixture.scenario.host === 'machine';
   const person = here
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
-    : ({ ...((await personOf(stage, step, true)) as { name: string; principal: string }), through: 'aws' } as const);
+    : ({ ...((await personOf(fixture, step, true)) as { name: string; principal: string }), through: 'aws' } as const);
   const run = await (here
-    ? withdrawDecisionByDigest(storeOf(stage), repository.id, digest, person)
-    : sendWithdrawal(stackOf(stage, step), repository.id, digest, person.name));
+    ? withdrawDecisionByDigest(storeOf(fixture), repository.id, digest, person)
+    : sendWithdrawal(stackOf(fixture, step), repository.id, digest, person.name));
   if (step.unheard) return unheard;
-  await settle(stage, step);
-  return answerOfWithdrawal(await reportOfRun(storeOf(stage), await stage.house.run(run.id)), typedOn(stage), person.name);
+  await drainQueues(fixture, step);
+  return answerOfWithdrawal(await reportOfRun(storeOf(fixture), await fixture.house.run(run.id)), typedOn(fixture), person.name);
 }

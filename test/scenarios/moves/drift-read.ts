@@ -23,8 +23,8 @@ import { createRun } from '../../../shared/store/runs/create-run.ts';
 import { readFindings } from '../../../shared/store/scans/store-findings.ts';
 import { scopeKey } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../support/ports/cli-api.ts';
+import { drainQueues, planPath, type ScenarioFixture } from '../fixture.ts';
 import type { Step } from '../scenario.ts';
-import { planPath, type Stage, settle } from '../stage.ts';
 
 type Where = Pick<Asked, 'environment' | 'branch' | 'commit'> & { readonly pullRequest?: number };
 
@@ -33,61 +33,61 @@ const patience = { progress: { show: () => undefined, clear: () => undefined }, 
 const version = '0.0.0';
 
 /** The records of what was asked for, as the command prints them. */
-export async function driftRead(stage: Stage, invocation: Invocation, where: Where, person: Asker['person'], step: Step): Promise<Answer> {
+export async function driftRead(fixture: ScenarioFixture, invocation: Invocation, where: Where, person: Asker['person'], step: Step): Promise<Answer> {
   const asked = readAsked(invocation);
-  const document = await (asked.read === 'state' ? stateOf(stage, where, asked) : liveOf(stage, invocation, where, asked, person, step));
-  return driftAnswer({ document, read: asked.read }, invocation, { cwd: '/nowhere', ...consoleOf(stage) });
+  const document = await (asked.read === 'state' ? stateOf(fixture, where, asked) : liveOf(fixture, invocation, where, asked, person, step));
+  return driftAnswer({ document, read: asked.read }, invocation, { cwd: '/nowhere', ...consoleOf(fixture) });
 }
 
 /** `lockkeeper drift ingest`; a file is one of test/recordings. */
-export function driftIngest(stage: Stage, invocation: Invocation): Promise<Answer> {
+export function driftIngest(fixture: ScenarioFixture, invocation: Invocation): Promise<Answer> {
   const inRecordings = (path: string): string => join(import.meta.dirname, '..', '..', 'recordings', path);
   const { ingest = '', beside } = invocation;
   const named = { ...invocation, ingest: inRecordings(ingest), ...(beside === undefined ? {} : { beside: inRecordings(beside) }) };
-  return ingestCommand(named, { cwd: inRecordings('.'), environment: {}, ...consoleOf(stage), version });
+  return ingestCommand(named, { cwd: inRecordings('.'), environment: {}, ...consoleOf(fixture), version });
 }
 
-export function consoleOf(stage: Stage): { readonly reporter: Console; readonly redactor: Redactor } {
-  const write = (text: string) => void stage.printed.push(text);
+export function consoleOf(fixture: ScenarioFixture): { readonly reporter: Console; readonly redactor: Redactor } {
+  const write = (text: string) => void fixture.printed.push(text);
   const redactor = createRedactor();
   return { reporter: createConsole({ stdout: { write }, stderr: { write }, redactor, colour: false }), redactor };
 }
 
-function stateOf(stage: Stage, { environment, branch, pullRequest }: Where, asked: ReadAsked): Promise<ReadDocument> {
-  const store: Store = stage.house.world();
+function stateOf(fixture: ScenarioFixture, { environment, branch, pullRequest }: Where, asked: ReadAsked): Promise<ReadDocument> {
+  const store: Store = fixture.house.world();
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
-  const { plan } = readPlan(Buffer.from(stage.plan), planPath, registry);
+  const { plan } = readPlan(Buffer.from(fixture.plan), planPath, registry);
   if (!plan) throw new Error('the plan at hand cannot be read');
   const key = scopeKey({ repository: repository.id, plan: 'main', environment, scope });
   return documentOfLedger(store, { plan: 'main', environment, scope, key }, plan, asked, version);
 }
 
 async function liveOf(
-  stage: Stage,
+  fixture: ScenarioFixture,
   { plan: path }: Invocation,
   where: Where,
   { line, ...asked }: ReadAsked,
   person: Asker['person'],
   step: Step,
 ): Promise<ReadDocument> {
-  const store: Store = stage.house.world();
+  const store: Store = fixture.house.world();
   const documentOf = async (id: string): Promise<ReadDocument> => {
-    const run = await stage.house.run(id);
+    const run = await fixture.house.run(id);
     return documentOfScan({ run, findings: await readFindings(store, run) }, asked, version);
   };
-  if (stage.scenario.host === 'machine') {
-    const object = `plans/${createHash('sha256').update(stage.plan).digest('hex')}.yaml`;
-    await store.objects.put(object, stage.plan, { ifAbsent: true });
+  if (fixture.scenario.host === 'machine') {
+    const object = `plans/${createHash('sha256').update(fixture.plan).digest('hex')}.yaml`;
+    await store.objects.put(object, fixture.plan, { ifAbsent: true });
     const slot = store.ids.fresh();
     const scan = { by: 'person', slot, ...(line === undefined ? {} : { lines: [line] }) } as const;
     const scope = scopeName({ ...where, pullRequest: where.pullRequest, defaultBranch: repository.defaultBranch });
     const plan = { name: 'main', path: planPath, object };
     const id = await createRun(store, slot, { intent: 'drift', repository, plan, scope, options: { busy: 'fail', scan }, ...where });
-    await settle(stage, step);
+    await drainQueues(fixture, step);
     return documentOf(id);
   }
   const about = { intent: 'drift', owner: demo.owner, name: demo.repository, path, reconcile: false, ...where } as const;
-  const id = await sendCommand(stackAs(stage.house.world(), person.principal), line === undefined ? about : { ...about, only: line });
-  await settle(stage, step);
+  const id = await sendCommand(stackAs(fixture.house.world(), person.principal), line === undefined ? about : { ...about, only: line });
+  await drainQueues(fixture, step);
   return documentOf(await startedRun(store, id, patience));
 }

@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { pressed, type SlackRequest, signed } from '../../../infra/simulator/slack/press.ts';
 import { signingSecret } from '../../support/house/house.ts';
+import { drainQueues, type Outcome, type ScenarioFixture } from '../fixture.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
-import { type Outcome, type Stage, settle } from '../stage.ts';
 
 const yes = z.literal(true);
 const button = z.enum(['Approve', 'Reject']);
@@ -14,22 +14,22 @@ const accounts: Readonly<Record<string, string>> = { kim: 'U00000KIM', robin: 'U
 
 export const slack = {
   /** Clicks the newest card with buttons. `first` uses the first card as originally posted. */
-  click: move(z.union([button, z.strictObject({ button, first: yes })]), async (stage, input, step) => {
+  click: move(z.union([button, z.strictObject({ button, first: yes })]), async (fixture, input, step) => {
     const wanted = typeof input === 'string' ? { button: input } : input;
     const press = { user: accounts[step.as ?? ''] ?? 'U0STRANGER', button: wanted.button };
-    const state = 'first' in wanted ? (stage.cardAtFirst ?? stage.house.sim.state().slack) : stage.house.sim.state().slack;
-    return take(stage, step, signed(pressed(state, press), signingSecret, stage.house.clock.now()));
+    const state = 'first' in wanted ? (fixture.cardAtFirst ?? fixture.house.sim.state().slack) : fixture.house.sim.state().slack;
+    return sendClick(fixture, step, signed(pressed(state, press), signingSecret, fixture.house.clock.now()));
   }),
   /** Redelivers the last click. */
-  clickAgain: move(yes, async (stage, _input, step) => {
-    if (!stage.lastClick) throw new Error('nothing was clicked yet');
-    return take(stage, step, stage.lastClick);
+  clickAgain: move(yes, async (fixture, _input, step) => {
+    if (!fixture.lastClick) throw new Error('nothing was clicked yet');
+    return sendClick(fixture, step, fixture.lastClick);
   }),
 } as const;
 
-async function take(stage: Stage, step: Step, request: SlackRequest): Promise<Outcome> {
-  const http = await stage.house.click(request);
-  stage.lastClick = request;
-  await settle(stage, step);
+async function sendClick(fixture: ScenarioFixture, step: Step, request: SlackRequest): Promise<Outcome> {
+  const http = await fixture.house.click(request);
+  fixture.lastClick = request;
+  await drainQueues(fixture, step);
   return { http };
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { drainQueues } from '../fixture.ts';
 import { move } from '../move.ts';
-import { settle } from '../stage.ts';
 
 export const time = {
   /** Advances the clock. */
@@ -23,8 +23,8 @@ export const time = {
     return {};
   }),
   /** Delivers queued messages until the queues are empty. */
-  deliver: move(z.literal(true), async (stage, _input, step) => {
-    await settle(stage, step);
+  deliver: move(z.literal(true), async (fixture, _input, step) => {
+    await drainQueues(fixture, step);
     return {};
   }),
 } as const;

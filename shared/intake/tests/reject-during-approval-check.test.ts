@@ -12,7 +12,7 @@ import { findPendingApproval, listPendingApprovals } from '../../store/approvals
 import { grantLease } from '../../store/lease/lease.ts';
 
 /** A run approved by robin, whose approval check waits for another run's lease. */
-async function guarded(): Promise<{ bench: Workbench; run: Run; goOn: () => Promise<Run> }> {
+async function waitingForLease(): Promise<{ bench: Workbench; run: Run; goOn: () => Promise<Run> }> {
   const bench = openWorkbench('deployed');
   askInSlack(bench);
   const run = await askedRun(bench, [{ id: 'a', things: { x: '1' } }], 'one', { options: { busy: 'wait' } });
@@ -32,7 +32,7 @@ const digestAndQ = ({ question }: Run) => question as NonNullable<Run['question'
 const waits = (bench: Workbench, run: Run) => deliverUntil(bench, async () => (await bench.run(run.id)).waitsUntil !== undefined);
 const alex = { login: 'alex', type: 'User' } as const;
 
-const ways: readonly [string, (bench: Workbench, run: Run) => Promise<unknown>][] = [
+const channels: readonly [string, (bench: Workbench, run: Run) => Promise<unknown>][] = [
   ['in Slack', (bench) => press(bench, { user: 'U0000ALEX', button: 'Reject' })],
   [
     'by a button of the check',
@@ -60,16 +60,16 @@ const ways: readonly [string, (bench: Workbench, run: Run) => Promise<unknown>][
   ],
 ];
 
-test.each(ways)('a rejection given %s while the approval check waits for the lease stops the run (P7)', async (_, reject) => {
-  const { bench, run, goOn } = await guarded();
+test.each(channels)('a rejection given %s while the approval check waits for the lease stops the run (P7)', async (_, reject) => {
+  const { bench, run, goOn } = await waitingForLease();
   await reject(bench, run);
   await bench.quiet();
   expect(await goOn()).toMatchObject({ phase: 'done', outcome: 'rejected' });
   expect(bench.provider.writes).toEqual([]);
 });
 
-test.each(ways)('a rejection given %s after the lines have started has no effect (P7)', async (_, reject) => {
-  const { bench, run, goOn } = await guarded();
+test.each(channels)('a rejection given %s after the lines have started has no effect (P7)', async (_, reject) => {
+  const { bench, run, goOn } = await waitingForLease();
   expect(await goOn()).toMatchObject({ outcome: 'complete' });
   await reject(bench, run).catch(() => undefined);
   await bench.quiet();
@@ -77,7 +77,7 @@ test.each(ways)('a rejection given %s after the lines have started has no effect
 });
 
 test('a run in its approval check is not listed as pending', async () => {
-  const { bench, run } = await guarded();
+  const { bench, run } = await waitingForLease();
   expect((await bench.run(run.id)).phase).toBe('guarding');
   expect(await listPendingApprovals(bench.world(), repository.id)).toEqual([]);
 });

@@ -12,7 +12,7 @@ const lines = (prefix: string) => [
 ];
 
 /** An installation with resources in production and a preview. kim and ada approve production. bob approves staging and has write access. */
-async function stage(): Promise<Workbench> {
+async function setUp(): Promise<Workbench> {
   const bench = openWorkbench('deployed');
   const listed = (...logins: string[]) => logins.map((github) => ({ github, aws: principalOf(github) }));
   const policy = { version: 1, environments: { production: { approvers: listed('kim', 'ada') }, staging: { approvers: listed('bob') } } };
@@ -30,23 +30,23 @@ async function stage(): Promise<Workbench> {
   return bench;
 }
 
-const word = (verb: Said['verb']) => ({
+const lineCommand = (verb: Said['verb']) => ({
   intent: 'apply' as const,
   format: 2 as const,
   said: { verb, line: 'a', ...(verb === 'accept' ? { until: '7d', reason: 'the vendor asked' } : {}) },
 });
 
 /** Every command that acts on existing resources. */
-const words = {
-  reconcile: word('reconcile'),
-  adopt: word('adopt'),
-  accept: word('accept'),
-  recreate: word('recreate'),
+const commands = {
+  reconcile: lineCommand('reconcile'),
+  adopt: lineCommand('adopt'),
+  accept: lineCommand('accept'),
+  recreate: lineCommand('recreate'),
   destroy: { intent: 'destroy' as const },
   prune: { intent: 'prune' as const, format: 2 as const, confirmed: true as const },
 };
 
-async function say(bench: Workbench, change: Partial<CommandRecord>, login: string, environment: string): Promise<CommandRecord> {
+async function runCommand(bench: Workbench, change: Partial<CommandRecord>, login: string, environment: string): Promise<CommandRecord> {
   const world = bench.world();
   const now = new Date(bench.clock.now()).toISOString();
   const person = login === 'nobody' ? { principal: stranger } : { principal: principalOf(login), name: login };
@@ -78,12 +78,12 @@ async function say(bench: Workbench, change: Partial<CommandRecord>, login: stri
 describe('cancel and undo use the same authorization (I7)', () => {
   const undone = async (bench: Workbench, login: string) => {
     const run = bench.memory.items().find((item) => item['environment'] === 'production' && item.sk === 'META');
-    return say(bench, { intent: 'undo', format: 2, again: String(run?.['id']) }, login, 'production');
+    return runCommand(bench, { intent: 'undo', format: 2, again: String(run?.['id']) }, login, 'production');
   };
   const cancelled = async (bench: Workbench, login: string) => {
     const id = await bench.command({ commit: 'tip', environment: 'production', scope: 'main', branch: 'main', intent: 'destroy', options: { busy: 'wait' } });
     await bench.quiet();
-    return say(bench, { intent: 'cancel', format: 2, again: id }, login, 'production');
+    return runCommand(bench, { intent: 'cancel', format: 2, again: id }, login, 'production');
   };
 
   test.each([
@@ -93,16 +93,16 @@ describe('cancel and undo use the same authorization (I7)', () => {
     ['cancel', cancelled, 'kim', undefined],
     ['cancel', cancelled, 'bob', 'NOT_AN_APPROVER'],
     ['cancel', cancelled, 'nobody', 'APPROVER_NOT_A_PERSON'],
-  ] as const)('%s in production, by %s', async (_word, saying, login, code) => {
-    const bench = await stage();
+  ] as const)('%s in production, by %s', async (_name, command, login, code) => {
+    const bench = await setUp();
     const before = bench.provider.writes.length;
-    const { problem } = await saying(bench, login);
+    const { problem } = await command(bench, login);
     expect(problem?.code).toBe(code);
     expect(bench.provider.writes.length).toBe(before);
   });
 });
 
-describe.each(Object.entries(words))('%s is authorized with current permissions (R1.77, I7)', (_verb, change) => {
+describe.each(Object.entries(commands))('%s is authorized with current permissions (R1.77, I7)', (_verb, change) => {
   test.each([
     ['production', 'kim', undefined],
     ['production', 'bob', 'NOT_AN_APPROVER'],
@@ -111,14 +111,14 @@ describe.each(Object.entries(words))('%s is authorized with current permissions 
     ['preview', 'bob', undefined],
     ['preview', 'nobody', 'APPROVER_NOT_A_PERSON'],
   ])('in %s, by %s: %s', async (environment, login, code) => {
-    const bench = await stage();
+    const bench = await setUp();
     // An orphan, so that there is something to prune.
     for (const item of bench.memory.items().filter(({ sk }) => sk === 'LEDGER#left')) {
       const entries = (item['entries'] as object[]).map((entry) => ({ ...entry, orphan: true }));
       await bench.memory.table.write({ pk: item.pk, sk: item.sk }, { set: { entries } }, { is: 'always' });
     }
     const before = bench.provider.writes.length;
-    const { run, problem } = await say(bench, change, login, environment);
+    const { run, problem } = await runCommand(bench, change, login, environment);
     expect(problem?.code).toBe(code);
     if (code !== undefined) expect(run).toBeUndefined();
     // A protected environment still requires approval, regardless of who gave the command.

@@ -3,38 +3,38 @@
 import { demo } from '../../infra/simulator/seed.ts';
 import { covers } from '../../infra/simulator/wire/glob.ts';
 import { painter } from '../../shared/render/terminal/paint.ts';
-import { boardOf, rowsOf, tickedOf, ticksOf, toldOn } from './board.ts';
+import { countChecked, dashboardComments, dashboardIssueOf, dashboardRequestsOf, rowsOf } from './dashboard.ts';
 import { differences, partDifferences } from './differences.ts';
 import type { Expectation } from './expectation.ts';
+import type { ScenarioFixture } from './fixture.ts';
 import { liveDeployment } from './live-deployment.ts';
-import { holdings, inSlack, type Observed, standsAs, surfaces, textOfLine } from './observed.ts';
-import { findingsOf, foundOf, noticesIn } from './scans.ts';
-import type { Stage } from './stage.ts';
+import { githubOutput, type Observed, providerResources, runStatus, slackOutput, textOfLine } from './observed.ts';
+import { driftStatesOf, findingsOf, noticesIn } from './scans.ts';
 
-export function judge(stage: Stage, expected: Expectation, seen: Observed): string[] {
+export function checkExpectation(fixture: ScenarioFixture, expected: Expectation, actual: Observed): string[] {
   return [
-    ...ofTheAnswer(expected, seen),
-    ...ofTheRun(expected, seen),
-    ...ofTheLines(expected, seen),
-    ...ofTheProviders(stage, expected, seen),
-    ...ofTheScans(stage, expected, seen),
-    ...ofTheSurfaces(stage, expected, seen),
-    ...ofCheckRuns(stage, expected),
-    ...ofSlack(stage, expected),
-    ...ofTheBoard(stage, expected),
-    ...partDifferences(expected.log, seen.log, 'log'),
-    ...partDifferences(expected.runLog, seen.runLog, 'runLog'),
-    ...codeDifferences(expected.codes ?? [], seen),
+    ...checkCommand(expected, actual),
+    ...checkRun(expected, actual),
+    ...checkLines(expected, actual),
+    ...checkProviders(fixture, expected, actual),
+    ...checkScans(fixture, expected, actual),
+    ...checkGitHub(fixture, expected, actual),
+    ...checkCheckRuns(fixture, expected),
+    ...checkSlack(fixture, expected),
+    ...checkDashboard(fixture, expected),
+    ...partDifferences(expected.log, actual.log, 'log'),
+    ...partDifferences(expected.runLog, actual.runLog, 'runLog'),
+    ...codeDifferences(expected.codes ?? [], actual),
   ];
 }
 
-function ofTheBoard(stage: Stage, { rows, dashboard, checked, dashboardRequests, dashboardReplies }: Expectation): string[] {
+function checkDashboard(fixture: ScenarioFixture, { rows, dashboard, checked, dashboardRequests, dashboardReplies }: Expectation): string[] {
   return [
-    ...(rows === undefined ? [] : differences(rows, rowsOf(stage), 'rows')),
-    ...(dashboard === undefined ? [] : partDifferences(dashboard, boardOf(stage).body, 'dashboard')),
-    ...(checked === undefined ? [] : differences(checked, tickedOf(stage), 'checked')),
-    ...(dashboardRequests === undefined ? [] : differences(dashboardRequests, ticksOf(stage), 'dashboardRequests')),
-    ...(dashboardReplies === undefined ? [] : partDifferences(dashboardReplies, toldOn(stage), 'dashboardReplies')),
+    ...(rows === undefined ? [] : differences(rows, rowsOf(fixture), 'rows')),
+    ...(dashboard === undefined ? [] : partDifferences(dashboard, dashboardIssueOf(fixture).body, 'dashboard')),
+    ...(checked === undefined ? [] : differences(checked, countChecked(fixture), 'checked')),
+    ...(dashboardRequests === undefined ? [] : differences(dashboardRequests, dashboardRequestsOf(fixture), 'dashboardRequests')),
+    ...(dashboardReplies === undefined ? [] : partDifferences(dashboardReplies, dashboardComments(fixture), 'dashboardReplies')),
   ];
 }
 
@@ -43,7 +43,7 @@ function codeDifferences(codes: readonly string[], { run, report, runLog, log, o
   return codes.filter((code) => !text.includes(`"code":"${code}"`)).map((code) => `codes: ${code} is not in the result, run, report or logs`);
 }
 
-function ofTheAnswer({ exit, code, says, http }: Expectation, { outcome }: Observed): string[] {
+function checkCommand({ exit, code, says, http }: Expectation, { outcome }: Observed): string[] {
   const { answer, problem } = outcome;
   const printed = answer?.text({ paint: painter(false), colour: false, width: 100 }) ?? '';
   return [
@@ -66,12 +66,12 @@ function problemDifferences(expected: Expectation['problem'], actual: ProblemLik
   ];
 }
 
-function ofTheRun(expected: Expectation, { run, runs, report, ledger, questions, stale }: Observed): string[] {
+function checkRun(expected: Expectation, { run, runs, report, ledger, questions, stale }: Observed): string[] {
   const { kind, environment, scope, round } = expected;
   const { notUndone, kept, managed, tookOver, stops } = expected;
   return [
-    ...differences(expected.status, standsAs(run), 'status'),
-    ...differences(expected.runs, runs.map(standsAs), 'runs'),
+    ...differences(expected.status, runStatus(run), 'status'),
+    ...differences(expected.runs, runs.map(runStatus), 'runs'),
     ...differences({ kind, environment, scope, round }, run ?? {}, 'run'),
     ...problemDifferences(expected.problem, run?.problem ?? report?.problem, 'problem'),
     ...differences({ notUndone, kept, managed, stops }, report ?? {}, ''),
@@ -111,7 +111,7 @@ function driftDifferences(expected: NonNullable<Expectation['drift']>, actual: D
   });
 }
 
-function ofTheLines({ lines = {} }: Expectation, { report }: Observed): string[] {
+function checkLines({ lines = {} }: Expectation, { report }: Observed): string[] {
   return Object.entries(lines).flatMap(([id, wanted]) => {
     const line = report?.lines.find((one) => one.id === id);
     const at = `lines.${id}`;
@@ -128,7 +128,7 @@ function ofTheLines({ lines = {} }: Expectation, { report }: Observed): string[]
   });
 }
 
-function ofTheProviders(stage: Stage, expected: Expectation, { writes, requests }: Observed): string[] {
+function checkProviders(fixture: ScenarioFixture, expected: Expectation, { writes, requests }: Observed): string[] {
   const { neon, vercel, clerk, rest } = expected;
   const sent = writes.map(({ method, path }) => `${method} ${path}`);
   const count = typeof expected.writes === 'number' ? differences(expected.writes, sent.length, 'writes').map((text) => `${text}: ${sent.join(', ')}`) : [];
@@ -137,10 +137,10 @@ function ofTheProviders(stage: Stage, expected: Expectation, { writes, requests 
     ...(Array.isArray(expected.writes) ? orderDifferences(expected.writes, writes) : []),
     ...differences(expected.asked, [...new Set(requests.map(({ provider }) => provider))].sort(), 'asked'),
     ...differences(expected.requests, requests.length, 'requests'),
-    ...differences({ neon, clerk }, holdings(stage), ''),
-    ...differences(expected.live, expected.live && liveDeployment(stage), 'live'),
-    ...differences(vercel, holdings(stage).vercel, 'vercel'),
-    ...objectDifferences(rest, holdings(stage).rest),
+    ...differences({ neon, clerk }, providerResources(fixture), ''),
+    ...differences(expected.live, expected.live && liveDeployment(fixture), 'live'),
+    ...differences(vercel, providerResources(fixture).vercel, 'vercel'),
+    ...objectDifferences(rest, providerResources(fixture).rest),
   ];
 }
 
@@ -155,8 +155,8 @@ function orderDifferences(expected: readonly string[], writes: Observed['writes'
   return fits ? [] : [`writes: expected\n    ${expected.join('\n    ')}\n  was\n    ${sent.join('\n    ')}`];
 }
 
-function ofSlack(stage: Stage, { card, cards, replies, told }: Expectation): string[] {
-  const shown = inSlack(stage);
+function checkSlack(fixture: ScenarioFixture, { card, cards, replies, told }: Expectation): string[] {
+  const shown = slackOutput(fixture);
   return [
     ...partDifferences(card, shown.card, 'card'),
     ...differences(cards, shown.cards, 'cards'),
@@ -165,18 +165,18 @@ function ofSlack(stage: Stage, { card, cards, replies, told }: Expectation): str
   ];
 }
 
-function ofTheScans(stage: Stage, { findings, found, notices }: Expectation, { runs, log }: Observed): string[] {
+function checkScans(fixture: ScenarioFixture, { findings, found, notices }: Expectation, { runs, log }: Observed): string[] {
   const scan = runs.findLast(({ intent }) => intent === 'drift');
-  const kept = foundOf(stage);
+  const kept = driftStatesOf(fixture);
   return [
-    ...differences(findings, findingsOf(stage, scan?.id), 'findings'),
+    ...differences(findings, findingsOf(fixture, scan?.id), 'findings'),
     ...differences(found, kept, 'found'),
     ...(found ? differences(Object.keys(found).sort(), Object.keys(kept).sort(), 'found') : []),
     ...differences(notices, noticesIn(log), 'notices'),
   ];
 }
 
-function ofCheckRuns({ house }: Stage, { checks = {} }: Expectation): string[] {
+function checkCheckRuns({ house }: ScenarioFixture, { checks = {} }: Expectation): string[] {
   return Object.entries(checks).flatMap(([name, wanted]) => {
     const found = house.sim.state().github.repositories[0]?.checks.filter((check) => check.name === name);
     return differences(
@@ -187,9 +187,9 @@ function ofCheckRuns({ house }: Stage, { checks = {} }: Expectation): string[] {
   });
 }
 
-function ofTheSurfaces(stage: Stage, { comment, check }: Expectation, { run }: Observed): string[] {
+function checkGitHub(fixture: ScenarioFixture, { comment, check }: Expectation, { run }: Observed): string[] {
   if (comment === undefined && check === undefined) return [];
-  const shown = surfaces(stage, run);
+  const shown = githubOutput(fixture, run);
   const wanted = typeof check === 'string' ? { conclusion: check } : (check ?? {});
   return [
     ...partDifferences(comment, shown.comment, 'comment'),

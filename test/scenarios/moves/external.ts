@@ -5,22 +5,22 @@ import { latestKey } from '../../../shared/store/receipts/chain.ts';
 import { type ScopeAddress, scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { toolFailed } from '../../support/ports/fake-stacks.ts';
 import { editNames } from '../edit-names.ts';
+import { makeEdits, pullOf, type ScenarioFixture, setSecret } from '../fixture.ts';
 import { move } from '../move.ts';
-import { makeEdits, pullOf, type Stage, setSecret } from '../stage.ts';
 
-export function scopeAtHand(stage: Stage, environment?: string): ScopeAddress {
-  const { number, branch } = pullOf(stage);
+export function currentScope(fixture: ScenarioFixture, environment?: string): ScopeAddress {
+  const { number, branch } = pullOf(fixture);
   const scope = branch === 'main' ? 'main' : `pr-${number}`;
   return { repository: String(demo.repositoryId), plan: 'main', environment: environment ?? (scope === 'main' ? 'production' : 'preview'), scope };
 }
 
-interface Instead {
+interface ToolFailure {
   readonly fails?: string | null | undefined;
   readonly failsPlan?: string | null | undefined;
   readonly dies?: boolean | undefined;
 }
 
-function insteadOf({ words }: Stage['house']['stacks'], { fails, failsPlan, dies }: Instead): Stage['house']['stacks']['instead'] {
+function toolFailure({ words }: ScenarioFixture['house']['stacks'], { fails, failsPlan, dies }: ToolFailure): ScenarioFixture['house']['stacks']['instead'] {
   return (work) => {
     const cause = fails ?? (work.do === 'plan' ? failsPlan : undefined);
     if (dies) return 'dies';
@@ -28,15 +28,15 @@ function insteadOf({ words }: Stage['house']['stacks'], { fails, failsPlan, dies
   };
 }
 
-export const world = {
+export const external = {
   /** Changes a provider or GitHub without sending an event. */
-  edit: move(z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown()))), async (stage, wanted) => {
-    makeEdits(stage, wanted);
+  edit: move(z.array(z.partialRecord(z.enum(editNames), z.record(z.string(), z.unknown()))), async (fixture, wanted) => {
+    makeEdits(fixture, wanted);
     return {};
   }),
   /** Sets secrets. Null deletes one. */
-  secrets: move(z.record(z.string(), z.string().nullable()), async (stage, values) => {
-    for (const [name, value] of Object.entries(values)) setSecret(stage, name, value);
+  secrets: move(z.record(z.string(), z.string().nullable()), async (fixture, values) => {
+    for (const [name, value] of Object.entries(values)) setSecret(fixture, name, value);
     return {};
   }),
   /**
@@ -65,26 +65,26 @@ export const world = {
       if (breaks !== undefined) stacks.breaksAfter = breaks ?? undefined;
       if (differs !== undefined) stacks.differs = differs;
       if (words !== undefined) stacks.words = words;
-      if (Object.keys(instead).length > 0) stacks.instead = insteadOf(stacks, instead);
+      if (Object.keys(instead).length > 0) stacks.instead = toolFailure(stacks, instead);
       return {};
     },
   ),
   /** Replaces the scope's newest receipt, or some of its fields. */
-  tamper: move(z.union([z.string(), z.record(z.string(), z.unknown())]), async (stage, change) => {
-    const key = latestKey(scopePath(scopeAtHand(stage)));
-    const body = stage.house.bucket.bodies(key).at(-1);
+  tamper: move(z.union([z.string(), z.record(z.string(), z.unknown())]), async (fixture, change) => {
+    const key = latestKey(scopePath(currentScope(fixture)));
+    const body = fixture.house.bucket.bodies(key).at(-1);
     if (body === undefined) throw new Error(`there is no ${key}`);
-    stage.house.bucket.plant(key, typeof change === 'string' ? change : JSON.stringify({ ...(JSON.parse(body) as object), ...change }));
+    fixture.house.bucket.plant(key, typeof change === 'string' ? change : JSON.stringify({ ...(JSON.parse(body) as object), ...change }));
     return {};
   }),
   /** Replaces the newest object under a prefix, or some of its fields. */
   object: move(
     z.strictObject({ under: z.string(), text: z.string().optional(), set: z.record(z.string(), z.unknown()).optional() }),
-    async (stage, { under, text, set }) => {
-      const key = stage.house.bucket.keys().findLast((one) => one.startsWith(under));
-      const body = key === undefined ? undefined : stage.house.bucket.bodies(key).at(-1);
+    async (fixture, { under, text, set }) => {
+      const key = fixture.house.bucket.keys().findLast((one) => one.startsWith(under));
+      const body = key === undefined ? undefined : fixture.house.bucket.bodies(key).at(-1);
       if (key === undefined || body === undefined) throw new Error(`nothing is stored under ${under}`);
-      stage.house.bucket.plant(key, text ?? JSON.stringify({ ...(JSON.parse(body) as object), ...set }));
+      fixture.house.bucket.plant(key, text ?? JSON.stringify({ ...(JSON.parse(body) as object), ...set }));
       return {};
     },
   ),
@@ -97,23 +97,23 @@ export const world = {
       remove: z.array(z.string()).optional(),
       gone: z.literal(true).optional(),
     }),
-    async (stage, { of, sk, set, remove, gone }) => {
-      const run = stage.house.runs().at(-1);
-      const pk = of === 'run' ? `RUN#${run?.id}` : `SCOPE#${scopeKey(scopeAtHand(stage))}`;
-      const found = stage.house.memory.items().find((item) => item.pk === pk && item.sk.startsWith(sk));
+    async (fixture, { of, sk, set, remove, gone }) => {
+      const run = fixture.house.runs().at(-1);
+      const pk = of === 'run' ? `RUN#${run?.id}` : `SCOPE#${scopeKey(currentScope(fixture))}`;
+      const found = fixture.house.memory.items().find((item) => item.pk === pk && item.sk.startsWith(sk));
       if (!found) throw new Error(`there is no item ${pk} ${sk}`);
       const change = gone ? ({ delete: true } as const) : { ...(set ? { set } : {}), ...(remove ? { remove } : {}) };
-      await stage.house.memory.table.write(found, change, { is: 'always' });
+      await fixture.house.memory.table.write(found, change, { is: 'always' });
       return {};
     },
   ),
   /** Gives the scope's lease to a run that never releases it. */
-  held: move(z.union([z.number(), z.strictObject({ minutes: z.number(), environment: z.string() })]), async (stage, held) => {
-    const now = stage.house.clock.now();
+  held: move(z.union([z.number(), z.strictObject({ minutes: z.number(), environment: z.string() })]), async (fixture, held) => {
+    const now = fixture.house.clock.now();
     const { minutes, environment } = typeof held === 'number' ? { minutes: held, environment: undefined } : held;
-    const key = { pk: `SCOPE#${scopeKey(scopeAtHand(stage, environment))}`, sk: 'LEASE' };
+    const key = { pk: `SCOPE#${scopeKey(currentScope(fixture, environment))}`, sk: 'LEASE' };
     const lease = { fence: 7, holder: 'somebody-else', grantedAt: now, expiresAt: now + minutes * 60_000, sealedAt: 7, writeId: 'held' };
-    await stage.house.memory.table.write(key, { put: lease }, { is: 'always' });
+    await fixture.house.memory.table.write(key, { put: lease }, { is: 'always' });
     return {};
   }),
 } as const;

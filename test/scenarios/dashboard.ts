@@ -2,10 +2,10 @@
 
 import type { DashboardRequest } from '../../shared/store/dashboard/dashboard-request.ts';
 import { type Row, rowState } from '../../shared/store/dashboard/row.ts';
-import type { Stage } from './stage.ts';
+import type { ScenarioFixture } from './fixture.ts';
 
 /** The newest issue that the App has opened. */
-export function boardOf({ house }: Stage): { readonly number: number; readonly body: string } {
+export function dashboardIssueOf({ house }: ScenarioFixture): { readonly number: number; readonly body: string } {
   const [repository] = house.sim.state().github.repositories;
   const issue = (repository?.issues ?? []).findLast(({ author, gone }) => author.endsWith('[bot]') && !gone);
   if (!issue) throw new Error('there is no dashboard issue');
@@ -13,24 +13,24 @@ export function boardOf({ house }: Stage): { readonly number: number; readonly b
 }
 
 /** Row states by environment, or by `<environment>/<line>` for a stack. */
-export const rowsOf = ({ house }: Stage): Record<string, string> =>
+export const rowsOf = ({ house }: ScenarioFixture): Record<string, string> =>
   Object.fromEntries(itemsOf<Row>(house, 'ROW#').map((row) => [nameOf(row), row.open?.rests === 'asking' ? `${rowState(row)}, asking` : rowState(row)]));
 
 const nameOf = ({ environment, line }: Row): string => (line === undefined ? environment : `${environment}/${line}`);
 
 /** Each dashboard request as `<checkbox> <state>`, oldest first. */
-export const ticksOf = ({ house }: Stage): string[] =>
+export const dashboardRequestsOf = ({ house }: ScenarioFixture): string[] =>
   itemsOf<DashboardRequest>(house, 'TICK#')
     .toSorted((a, b) => (a.at === b.at ? a.no - b.no : a.at < b.at ? -1 : 1))
     .map(({ box, state }) => `${box} ${state}`);
 
-export const tickedOf = (stage: Stage): number => (boardOf(stage).body.match(/^- \[x\]/gm) ?? []).length;
+export const countChecked = (fixture: ScenarioFixture): number => (dashboardIssueOf(fixture).body.match(/^- \[x\]/gm) ?? []).length;
 
-export function toldOn(stage: Stage): string {
-  const { number } = boardOf(stage);
-  const [repository] = stage.house.sim.state().github.repositories;
+export function dashboardComments(fixture: ScenarioFixture): string {
+  const { number } = dashboardIssueOf(fixture);
+  const [repository] = fixture.house.sim.state().github.repositories;
   return (repository?.comments ?? []).flatMap(({ issue, body }) => (issue === number ? [body] : [])).join('\n');
 }
 
-const itemsOf = <T>(house: Stage['house'], prefix: string): T[] =>
+const itemsOf = <T>(house: ScenarioFixture['house'], prefix: string): T[] =>
   house.memory.items().filter(({ pk, sk }) => pk.startsWith('DASH#') && sk.startsWith(prefix)) as unknown as T[];

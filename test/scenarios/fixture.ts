@@ -30,7 +30,7 @@ export interface Outcome {
   readonly http?: number;
 }
 
-export interface Stage {
+export interface ScenarioFixture {
   readonly scenario: Scenario;
   readonly house: MemoryHouse;
   readonly pulls: Map<string, Pull>;
@@ -59,7 +59,7 @@ const providers = {
 export const principalOf = (login: string): string => `arn:aws:iam::111122223333:user/${login}`;
 
 const people = ['kim', 'robin', 'alex'].map((github) => ({ github, aws: principalOf(github) }));
-const usualPolicy = { version: 1, environments: { production: { approvers: people } } };
+const defaultPolicy = { version: 1, environments: { production: { approvers: people } } };
 
 /** Renders a list of lines, a map or raw text as a file. A map with `rollback` gets the demo's providers by default. `$large` expands to 60 KB of text. */
 export function fileText(content: Scenario['plan']): string {
@@ -72,10 +72,10 @@ function textOf(content: Scenario['plan']): string {
   return stringify(file, { lineWidth: 0 });
 }
 
-export function openStage(cloud: ClockedCloud, scenario: Scenario): Stage {
+export function createFixture(cloud: ClockedCloud, scenario: Scenario): ScenarioFixture {
   const house = openHouse(cloud, { stack: scenario.host === 'machine' ? 'embedded' : 'deployed' });
   const { control } = house.sim;
-  const stage: Stage = {
+  const fixture: ScenarioFixture = {
     scenario,
     house,
     pulls: new Map(),
@@ -88,18 +88,18 @@ export function openStage(cloud: ClockedCloud, scenario: Scenario): Stage {
     commits: [],
     buttons: new Map(),
   };
-  for (const [name, value] of [...credentials, ...plantedSecrets, ...shapes, ...Object.entries(scenario.secrets ?? {})]) setSecret(stage, name, value);
+  for (const [name, value] of [...credentials, ...plantedSecrets, ...shapes, ...Object.entries(scenario.secrets ?? {})]) setSecret(fixture, name, value);
   // Like the real services, the fakes lock a project for a while after each write.
   control.set({ neon: { operationMs: 300 }, vercel: { updateMs: 100 } });
   if (scenario.settings) control.set(scenario.settings);
-  const policy = scenario.policy === undefined ? fileText(usualPolicy) : fileText(scenario.policy);
+  const policy = scenario.policy === undefined ? fileText(defaultPolicy) : fileText(scenario.policy);
   if (policy !== 'none') control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': policy }, message: 'Policy' });
-  makeEdits(stage, scenario.world ?? []);
-  return stage;
+  makeEdits(fixture, scenario.world ?? []);
+  return fixture;
 }
 
 /** The digests of all approval requests, oldest first. */
-export function askedDigests({ house }: Stage): string[] {
+export function requestedDigests({ house }: ScenarioFixture): string[] {
   const order = new Map(house.runs().map(({ id }, at) => [id, at]));
   const asked = house.memory.items().filter(({ sk }) => sk.startsWith('QUESTION#'));
   const place = (item: (typeof asked)[number]): number => (order.get(String(item['run'])) ?? 0) * 1000 + Number(item['q']);
@@ -112,7 +112,7 @@ const shapes = canaries.map(({ name, value }) => [name, value] as const);
 const everywhere = ['preview', 'staging', 'production'];
 
 /** Sets a secret in all environments, or in the one that prefixes its name. Null deletes it. */
-export function setSecret({ house }: Stage, name: string, value: string | null): void {
+export function setSecret({ house }: ScenarioFixture, name: string, value: string | null): void {
   for (const key of name.includes('/') ? [name] : everywhere.map((environment) => `${environment}/${name}`)) {
     if (value === null) house.secrets.delete(key);
     else house.secrets.set(key, value);
@@ -120,49 +120,51 @@ export function setSecret({ house }: Stage, name: string, value: string | null):
 }
 
 /** Applies simulator edits in order. `$sha` is the current pull request's head. */
-export function makeEdits(stage: Stage, wanted: NonNullable<Scenario['world']>): void {
+export function makeEdits(fixture: ScenarioFixture, wanted: NonNullable<Scenario['world']>): void {
   for (const one of wanted) {
     for (const [name, input] of Object.entries(one)) {
-      const filled = Object.fromEntries(Object.entries(input ?? {}).map(([key, value]) => [key, value === '$sha' ? stage.pulls.get(stage.on)?.sha : value]));
-      stage.house.sim.control.edit(name as EditName, filled as never);
+      const filled = Object.fromEntries(
+        Object.entries(input ?? {}).map(([key, value]) => [key, value === '$sha' ? fixture.pulls.get(fixture.on)?.sha : value]),
+      );
+      fixture.house.sim.control.edit(name as EditName, filled as never);
     }
   }
 }
 
 /** The current pull request. */
-export function pullOf(stage: Stage): Pull {
-  const pull = stage.pulls.get(stage.on);
-  if (!pull) throw new Error(`there is no pull request of branch ${stage.on}`);
+export function pullOf(fixture: ScenarioFixture): Pull {
+  const pull = fixture.pulls.get(fixture.on);
+  if (!pull) throw new Error(`there is no pull request of branch ${fixture.on}`);
   return pull;
 }
 
 /** The plan and other files of a step's commit. `none` deletes the plan file. */
-export function filesOf(stage: Stage, step: Step): Record<string, string | null> {
-  if (step.plan !== undefined) stage.plan = fileText(step.plan);
-  return { [planPath]: stage.plan === 'none' ? null : stage.plan, ...step.files };
+export function filesOf(fixture: ScenarioFixture, step: Step): Record<string, string | null> {
+  if (step.plan !== undefined) fixture.plan = fileText(step.plan);
+  return { [planPath]: fixture.plan === 'none' ? null : fixture.plan, ...step.files };
 }
 
 /** Sends the webhook and drains the queues, unless the step opts out. */
-export async function tell(stage: Stage, step: Step, hook: Webhook, delivery?: string): Promise<Outcome> {
+export async function sendWebhook(fixture: ScenarioFixture, step: Step, hook: Webhook, delivery?: string): Promise<Outcome> {
   if (step.unheard) return {};
-  const answer = await stage.house.webhook(hook, delivery);
-  stage.last = { hook, delivery: answer.delivery };
-  await settle(stage, step);
-  noteButtons(stage);
-  const { slack } = stage.house.sim.state();
-  if (slack.channels.some(({ messages }) => messages.length > 0)) stage.cardAtFirst ??= slack;
+  const answer = await fixture.house.webhook(hook, delivery);
+  fixture.last = { hook, delivery: answer.delivery };
+  await drainQueues(fixture, step);
+  rememberButtons(fixture);
+  const { slack } = fixture.house.sim.state();
+  if (slack.channels.some(({ messages }) => messages.length > 0)) fixture.cardAtFirst ??= slack;
   return { http: answer.status };
 }
 
 /** Saves each check's first buttons, to simulate clicks on a stale page. */
-function noteButtons({ house, buttons }: Stage): void {
+function rememberButtons({ house, buttons }: ScenarioFixture): void {
   for (const { id, actions = [] } of house.sim.state().github.repositories.flatMap(({ checks }) => checks)) {
     if (actions.length > 0 && !buttons.has(id)) buttons.set(id, actions);
   }
 }
 
 /** Delivers queued messages in the order that the step specifies. */
-export async function settle({ house }: Stage, step: Pick<Step, 'twice' | 'backwards' | 'unheard' | 'undelivered'>): Promise<void> {
+export async function drainQueues({ house }: ScenarioFixture, step: Pick<Step, 'twice' | 'backwards' | 'unheard' | 'undelivered'>): Promise<void> {
   if (step.unheard || step.undelivered) return;
   if (!step.twice) return house.quiet(step.backwards ? (ready) => ready - 1 : undefined);
   for (let seen = 0; house.queues.nextAt() !== undefined; ) {

@@ -30,7 +30,4 @@ steps:
     expect: { exit: 2, status: awaiting, says: ["!canary"] }
   - command: diff $digest1 $digest2
     expect:
-      {
-        exit: 0,
-        says: ['values.APP_MODE: (none) → "classic"; now (none) → "modern"', "values.STRIPE_KEY: (none) → (secret)", "!canary", The commit differs],
-      }
+      { exit: 0, says: ['values.APP_MODE: (none) → "classic"; now (none) → "modern"', "values.STRIPE_KEY: (none) → (secret)", "!canary", The commit differs] }

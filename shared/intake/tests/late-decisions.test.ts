@@ -9,19 +9,19 @@ import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 
 /** A request for two approvals, published in Slack and on the commit. */
-async function asked(): Promise<{ bench: Workbench; run: Run }> {
+async function awaitingApproval(): Promise<{ bench: Workbench; run: Run }> {
   const bench = openWorkbench('deployed');
   askInSlack(bench, { required: 2 });
   return { bench, run: await askedRun(bench, [{ id: 'a', things: { x: '1' } }]) };
 }
 
-const questionOf = ({ id, question }: Run) => ({ run: id, q: question?.q as number, digest: question?.digest as string });
-const standing = (bench: Workbench, run: Run) => readDecisions(bench.memory.table, questionOf(run));
+const requestOf = ({ id, question }: Run) => ({ run: id, q: question?.q as number, digest: question?.digest as string });
+const decisionsOf = (bench: Workbench, run: Run) => readDecisions(bench.memory.table, requestOf(run));
 
 const nextMessage = (bench: Workbench) => bench.deliver(bench.queues.takeAt(0) as Queued);
 
 /** Processes the next message but crashes before marking its record done, so it is redelivered. */
-async function diesBeforeItsEnd(bench: Workbench, item: string): Promise<void> {
+async function crashBeforeDone(bench: Workbench, item: string): Promise<void> {
   bench.memory.faults.fail(
     (call) => call.op === 'write' && call.key.pk.startsWith(item) && 'set' in call.change && call.change.set?.['status'] === 'done',
     new Error('gone'),
@@ -29,41 +29,41 @@ async function diesBeforeItsEnd(bench: Workbench, item: string): Promise<void> {
   await nextMessage(bench);
 }
 
-async function takeBack(bench: Workbench, run: Run): Promise<void> {
+async function withdraw(bench: Workbench, run: Run): Promise<void> {
   bench.clock.advance(1000);
-  await withdrawDecisionByDigest(bench.world(), repository.id, questionOf(run).digest, { name: 'alex', through: 'github' });
+  await withdrawDecisionByDigest(bench.world(), repository.id, requestOf(run).digest, { name: 'alex', through: 'github' });
 }
 
-async function rested(bench: Workbench): Promise<void> {
+async function drain(bench: Workbench): Promise<void> {
   await bench.quiet();
   for (let times = 0; times < 2; times += 1) await bench.sweep(5);
 }
 
 test('a redelivered Slack click does not restore a withdrawn approval (P7, I7)', async () => {
-  const { bench, run } = await asked();
+  const { bench, run } = await awaitingApproval();
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
-  await diesBeforeItsEnd(bench, 'DELIVERY#');
-  expect(await standing(bench, run)).toHaveLength(1);
-  await takeBack(bench, run);
-  await rested(bench);
-  expect(await standing(bench, run)).toEqual([]);
+  await crashBeforeDone(bench, 'DELIVERY#');
+  expect(await decisionsOf(bench, run)).toHaveLength(1);
+  await withdraw(bench, run);
+  await drain(bench);
+  expect(await decisionsOf(bench, run)).toEqual([]);
   expect(toldTo(bench, 'U0000ALEX')).toContain('withdrew');
 });
 
 test('a Slack click delivered after a later withdrawal does not approve', async () => {
-  const { bench, run } = await asked();
+  const { bench, run } = await awaitingApproval();
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
   await nextMessage(bench);
   bench.clock.advance(1000);
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
-  await takeBack(bench, run);
-  await rested(bench);
-  expect(await standing(bench, run)).toEqual([]);
+  await withdraw(bench, run);
+  await drain(bench);
+  expect(await decisionsOf(bench, run)).toEqual([]);
 });
 
 test('a redelivered check button click does not restore a withdrawn approval (P7, I7)', async () => {
-  const { bench, run } = await asked();
-  const digest = questionOf(run).digest.slice(0, 12);
+  const { bench, run } = await awaitingApproval();
+  const digest = requestOf(run).digest.slice(0, 12);
   const check = {
     sha: run.commit,
     externalId: run.id,
@@ -71,20 +71,20 @@ test('a redelivered check button click does not restore a withdrawn approval (P7
     pressed: { verb: 'approve', digest, question: approvalRequestTag({ run: run.id, q: run.question?.q ?? 0 }) },
   } as const;
   await bench.happens({ format: 4, event: 'check_run', action: 'requested_action', repository, sender: { login: 'alex', type: 'User' }, check });
-  await diesBeforeItsEnd(bench, 'RUN#');
-  expect(await standing(bench, run)).toHaveLength(1);
-  await takeBack(bench, run);
-  await rested(bench);
-  expect(await standing(bench, run)).toEqual([]);
+  await crashBeforeDone(bench, 'RUN#');
+  expect(await decisionsOf(bench, run)).toHaveLength(1);
+  await withdraw(bench, run);
+  await drain(bench);
+  expect(await decisionsOf(bench, run)).toEqual([]);
 });
 
 test('a new click after a withdrawal approves', async () => {
-  const { bench, run } = await asked();
+  const { bench, run } = await awaitingApproval();
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
   await bench.quiet();
-  await takeBack(bench, run);
+  await withdraw(bench, run);
   bench.clock.advance(1000);
   await press(bench, { user: 'U0000ALEX', button: 'Approve' });
-  await rested(bench);
-  expect(await standing(bench, run)).toMatchObject([{ verdict: 'approve', person: { name: 'alex', through: 'slack' } }]);
+  await drain(bench);
+  expect(await decisionsOf(bench, run)).toMatchObject([{ verdict: 'approve', person: { name: 'alex', through: 'slack' } }]);
 });
