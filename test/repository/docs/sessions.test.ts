@@ -70,9 +70,9 @@ describe('a terminal session in the documentation', () => {
     expect(wanted.map(({ typed }) => spoken(typed))).toEqual(commandsOf(scenario).map(spoken));
 
     await play(cloud, scenario);
-    const { leaks, stage } = await playForLeaks(cloud, scenario, new Map());
+    const { leaks, fixture } = await playForLeaks(cloud, scenario, new Map());
     expect(leaks).toEqual([]);
-    const printed = stage.printed.filter((text) => !text.startsWith('{"'));
+    const printed = fixture.printed.filter((text) => !text.startsWith('{"'));
     for (const [at, { shown }] of wanted.entries()) if (!isShown(shown, printed[at] ?? '')) expect(normal(printed[at] ?? '')).toBe(normal(shown));
     expect(printed).toHaveLength(wanted.length);
   });
