@@ -129,7 +129,7 @@ test('the receipt, terminal and check name the requester and the approvers', () 
   const ticked = { box: 'repair', digest: 'a'.repeat(64), by: 'kim', at } as const;
   const decisions = [{ verdict: 'approve', person: 'kim', standing: 'verified', through: 'tick', at }] as const;
   expect(decisionTexts({ ticked, decisions, question: { digest: 'b'.repeat(64), expiresAt: at } })).toEqual([
-    'kim ticked Repair (aaaaaaaaaaaa) on the dashboard at 2026-01-05 10:00 UTC',
+    'kim requested Repair (aaaaaaaaaaaa) on the dashboard at 2026-01-05 10:00 UTC',
     'kim approved plan bbbbbbbbbbbb at 2026-01-05 10:00 UTC',
   ]);
 });

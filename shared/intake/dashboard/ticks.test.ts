@@ -92,7 +92,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     const run = await runOf(bench, sk);
     expect(run).toMatchObject({ outcome: 'complete' });
     expect((await bench.report(run.id)).warnings).toMatchObject([
-      { code: 'DRIFT_GONE', message: expect.stringMatching(/Of the 2 .* 1 was left .*thing:y.* \(line b\)/) },
+      { code: 'DRIFT_GONE', message: expect.stringMatching(/Skipped 1 of 2 .*thing:y.* \(line b\)/) },
     ]);
     expect((await tickAs(bench, sk)).say).toContain('line b');
   });
@@ -249,7 +249,7 @@ test('a repair uses the outputs of a dependency without applying it', async () =
   expect(run).toMatchObject({ outcome: 'complete' });
   expect(bench.provider.names().toSorted()).toEqual(['v=by hand', 'w=1', 'x=1', 'z=2']);
   expect(await bench.statuses(run.id)).toEqual({ a: 'unchanged', b: 'applied' });
-  expect((await bench.report(run.id)).lines[0]?.notes).toEqual({ left: 'not ticked: thing z' });
+  expect((await bench.report(run.id)).lines[0]?.notes).toEqual({ left: 'not selected on the dashboard: thing z' });
 });
 
 test('a repair changes only the drifted resource of a line', async () => {

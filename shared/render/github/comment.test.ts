@@ -80,11 +80,16 @@ describe('the comment', () => {
 
   it('names a non-default plan, a lease takeover and kept resources', () => {
     const { body } = renderComment(
-      reportOf({ kind: 'destroy', plan: { name: 'billing', path: 'b.yaml' }, tookOver: 'aaaa', kept: ['the branch main (it was there before)'] }),
+      reportOf({
+        kind: 'destroy',
+        plan: { name: 'billing', path: 'b.yaml' },
+        tookOver: 'aaaa',
+        kept: ['the branch main (existed before Lockkeeper managed it)'],
+      }),
     );
     expect(body).toContain('(plan `billing`)');
     expect(body).toContain('took over the lease of run `aaaa`');
-    expect(body).toContain('**Kept**, but no longer managed:\n- the branch main (it was there before)');
+    expect(body).toContain('**Kept**, but no longer managed:\n- the branch main (existed before Lockkeeper managed it)');
   });
 
   it('shows only literal values', () => {

@@ -51,7 +51,7 @@ describe('outcome titles', () => {
     [{ status: 'stale' }, 'Newer commit already applied, no changes made'],
     [{ status: 'fenced-out', ...withLines('applied') }, 'Lease lost, another run took over'],
     [
-      { status: 'failed', lines: [failing, lineOf('a', { status: 'rolled_back' })], kept: ['x (made again outside)'] },
+      { status: 'failed', lines: [failing, lineOf('a', { status: 'rolled_back' })], kept: ['x (recreated outside Lockkeeper)'] },
       'Apply failed at db (PROVIDER_INVALID), 1 resource kept',
     ],
     [{ kind: 'destroy', lines: [gone('a'), gone('b')], kept: ['x'] }, '2 lines removed, 1 resource kept'],

@@ -139,7 +139,7 @@ describe('a row', () => {
     await scanned(bench);
     await pushed(bench, 'two', newer);
     expect(stateNow(bench)).toBe('pending');
-    expect(bodyNow(bench)).toMatch(/❌ Its last run, .*, ended `failed` with `DRIFT_CHANGED`/);
+    expect(bodyNow(bench)).toMatch(/❌ The last run, .*, ended with status `failed` \(`DRIFT_CHANGED`\)/);
     expect(bodyNow(bench)).toContain('**Repair** 1 drifted resource');
     expect(rowsNow(bench)).toMatchObject([{ pending: { counts: { update: 1 } }, drift: { counts: { changed: 1 } } }]);
   });

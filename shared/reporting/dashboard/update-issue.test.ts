@@ -164,7 +164,7 @@ describe('the dashboard issue', () => {
     );
     await markDashboardDirty(bench.world(), repository);
     await bench.quiet();
-    expect(bodyNow(bench)).toContain('nothing is written · scanning `main` in `staging` now');
+    expect(bodyNow(bench)).toContain('(read-only) · scanning `main` in `staging`');
     expect(rowsNow(bench)[0]).not.toHaveProperty('open');
     bench.queues.deliver(begun);
     await bench.quiet();

@@ -105,7 +105,7 @@ describe('an approval request in Slack', () => {
     bench.slack.answer = () => ({ status: 200, body: { ok: false, error } });
     const run = await asked();
     expect((await now(run)).phase).toBe('awaiting');
-    expect(complaints()).toMatchObject([{ message: 'a surface could not be written' }]);
+    expect(complaints()).toMatchObject([{ message: 'could not publish to GitHub or Slack' }]);
   });
 
   test('respects the Slack retry delay', async () => {
@@ -220,7 +220,7 @@ describe('a refusal is sent only to the user who clicked', () => {
   test('an unmapped Slack account', async () => {
     const run = await asked();
     await presses(bench, 'U0STRANGER');
-    expect(toldTo(bench, 'U0STRANGER')).toContain('maps your Slack account to nobody');
+    expect(toldTo(bench, 'U0STRANGER')).toContain('Your Slack account is not linked to an approver');
     expect(toldTo(bench, 'U0STRANGER')).toContain('slack: U0STRANGER');
     expect(decisions()).toEqual([]);
     expect((await now(run)).phase).toBe('awaiting');
@@ -259,7 +259,7 @@ describe('a refusal is sent only to the user who clicked', () => {
     const run = await asked();
     await press(bench, { user: 'U0000ROBIN', button: 'Approve', team: 'T000OTHER' });
     await bench.quiet();
-    expect(toldTo(bench, 'U0000ROBIN')).toContain('another Slack workspace');
+    expect(toldTo(bench, 'U0000ROBIN')).toContain('not in the Slack workspace');
     expect([decisions(), (await now(run)).phase]).toEqual([[], 'awaiting']);
   });
 
@@ -281,7 +281,7 @@ describe('a refusal is sent only to the user who clicked', () => {
     await bench.quiet();
     expect((await now(run)).outcome).toBe('expired');
     expect(bench.provider.names()).toEqual([]);
-    expect(toldTo(bench, 'U0000ROBIN')).toContain('was open until 2026-01-02 00:00 UTC');
+    expect(toldTo(bench, 'U0000ROBIN')).toContain('expired at 2026-01-02 00:00 UTC');
     expect(textOfCard()).toContain('Expired without approval');
   });
 
@@ -289,7 +289,7 @@ describe('a refusal is sent only to the user who clicked', () => {
     const run = await asked();
     putPolicy(bench, 'version: 2');
     await presses(bench, 'U0000ROBIN');
-    expect(toldTo(bench, 'U0000ROBIN')).toContain('mistake');
+    expect(toldTo(bench, 'U0000ROBIN')).toContain('until lockkeeper.yaml is fixed');
     expect((await now(run)).phase).toBe('awaiting');
   });
 
@@ -337,7 +337,7 @@ describe('a new approval request after a stale plan', () => {
     await take(bench, signed(old, signingSecret, bench.clock.now()));
     await bench.quiet();
     expect((await now(run)).phase).toBe('awaiting');
-    expect(toldTo(bench, 'U0000ALEX')).toContain('no longer held');
+    expect(toldTo(bench, 'U0000ALEX')).toContain('became stale');
     await presses(bench, 'U0000ALEX');
     expect((await now(run)).outcome).toBe('complete');
   });
@@ -367,7 +367,7 @@ describe('while a request is open', () => {
       counts.push(bench.slack.below(bench.slack.cards()[0]?.ts as string).length);
     }
     expect(counts).toEqual([0, 1, 1, 2, 2]);
-    expect(bench.slack.below(bench.slack.cards()[0]?.ts as string)[0]?.text).toContain('<!subteam^S0RELEASERS> Still waiting for an answer');
+    expect(bench.slack.below(bench.slack.cards()[0]?.ts as string)[0]?.text).toContain('<!subteam^S0RELEASERS> Still waiting for approval');
   });
 
   test('an approved but frozen plan gets no reminder and applies after the freeze', async () => {

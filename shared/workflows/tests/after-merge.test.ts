@@ -80,7 +80,7 @@ test('lines are listed without a run until policy allows planning them (I1, I4)'
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
   const later = checkOf(made);
   expect(later).toMatchObject({ conclusion: 'neutral', title: '1 line planned after merge', actions: [] });
-  expect(later?.text).toMatch(/`a`: planned after merge .*can only read for EXAMPLE_TOKEN/);
+  expect(later?.text).toMatch(/`a`: planned after merge .*read-only credential for EXAMPLE_TOKEN/);
   expect([asked(), made.provider.calls, made.memory.items().filter((item) => item['item'] === 'run')]).toEqual([[], [], []]);
   putPolicy(
     made,

@@ -38,7 +38,7 @@ describe('a destroy', () => {
     await bench.release(7, 'one', chain);
     const run = await bench.close(7, 'one');
     expect(bench.provider.names()).toEqual(['a=1']);
-    expect((await bench.report(run.id)).kept).toEqual(['thing a (it was there before)']);
+    expect((await bench.report(run.id)).kept).toEqual(['thing a (existed before Lockkeeper managed it)']);
     expect(disagreements(bench, ['a'])).toEqual([]);
   });
 
@@ -49,7 +49,7 @@ describe('a destroy', () => {
     bench.provider.edit('c', 'made again');
     const run = await bench.close(7, 'one');
     expect(run.outcome).toBe('complete');
-    expect((await bench.report(run.id)).kept).toEqual(['thing c (made again outside)']);
+    expect((await bench.report(run.id)).kept).toEqual(['thing c (recreated outside Lockkeeper)']);
     expect(bench.provider.names()).toEqual(['c=made again']);
     expect(disagreements(bench, ['c'])).toEqual([]);
   });
@@ -60,7 +60,7 @@ describe('a destroy', () => {
     bench.provider.rename('c', 'elsewhere');
     const run = await bench.close(7, 'one');
     expect(run.outcome).toBe('complete');
-    expect((await bench.report(run.id)).kept).toEqual(['thing c (moved outside)']);
+    expect((await bench.report(run.id)).kept).toEqual(['thing c (moved outside Lockkeeper)']);
     expect(bench.provider.names().map((name) => name.split('=')[0])).toEqual(['elsewhere']);
     expect(disagreements(bench, ['elsewhere'])).toEqual([]);
   });

@@ -43,6 +43,6 @@ describe('the lease TTL', () => {
     await opened.quiet();
     const run = await opened.run(id);
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'POLICY_INVALID' } });
-    expect(run.problem?.message).toContain('write `18s` or more for this stack');
+    expect(run.problem?.message).toContain('this installation requires `18s` or more');
   });
 });

@@ -98,7 +98,7 @@ describe('a prune', () => {
     bench.provider.remove('z');
     bench.provider.edit('z', 'by hand');
     const run = await prune(bench, { only: 'b' });
-    expect((await bench.report(run.id)).kept).toEqual(['thing z (made again outside)']);
+    expect((await bench.report(run.id)).kept).toEqual(['thing z (recreated outside Lockkeeper)']);
     expect(there(bench)).toContain('z');
   });
 

@@ -28,7 +28,7 @@ sweepFaults(
   {
     async 'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts'(bench) {
       await hoursPass(bench, 12.5);
-      expect(below(bench)).toEqual([expect.stringContaining('Still waiting for an answer')]);
+      expect(below(bench)).toEqual([expect.stringContaining('Still waiting for approval')]);
       await hoursPass(bench, 9.3);
       expect(below(bench)).toHaveLength(2);
       const run = onlyRun(bench);

@@ -45,7 +45,7 @@ describe('only the newest run in a scope has an open approval request', () => {
     expect(await bench.run(older)).toMatchObject({
       phase: 'done',
       outcome: 'superseded',
-      problem: { code: 'SUPERSEDED', message: `Run ${younger.id} took its place.` },
+      problem: { code: 'SUPERSEDED', message: `Superseded by run ${younger.id}.` },
     });
     expect(openQuestions(bench)).toEqual([younger.id]);
     expect([...bench.states.open.keys()]).toEqual([younger.execution]);
@@ -169,7 +169,7 @@ describe('a run marked to stop', () => {
       await bench.deliver(guard);
       await bench.quiet();
       expect(await bench.run(run.id)).toMatchObject({ phase: 'done', outcome: 'superseded', round: 1 });
-      expect((await bench.report(run.id)).problem?.message).toMatch(/took its place/);
+      expect((await bench.report(run.id)).problem?.message).toMatch(/Superseded by run/);
       expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
       expect(bench.states.open.size).toBe(1);
     }
