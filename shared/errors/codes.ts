@@ -1,6 +1,6 @@
 /**
  * An error code's meaning, exit code and default hint. Exit codes: 0 success, 1 failure, 2 refused before running, 3 lease held or lost.
- * docs/errors.md is generated from these entries.
+ * docs/reference/errors.md is generated from these entries.
  */
 export interface CodeEntry {
   readonly exit: 0 | 1 | 2 | 3;
@@ -125,7 +125,7 @@ export const codes = {
   COMMIT_NOT_PUSHED: refused('an installation can only run commits that have been pushed', 'Commit and push your changes, then run the command again.'),
   AWS_ACCESS: run(
     'AWS credentials are missing, invalid or lack a permission',
-    'Check your AWS credentials. docs/deploy.md lists the permissions for each command.',
+    'Check your AWS credentials. docs/guides/deploy.md lists the permissions for each command.',
   ),
   STACK_INCOMPLETE: run('the installation is incomplete or misconfigured', 'Follow the instructions under each check marked `missing`.'),
   STATE_FOLDER: refused('the state folder cannot be used', 'Check the folder’s permissions, or choose another with --state-dir.'),
@@ -160,7 +160,7 @@ export const codes = {
   DRIFT_RECORD_INVALID: run('a drift record is invalid', 'Fix the record, or the tool that produced it.'),
   DRIFT_INPUT_INVALID: run(
     'the drift input is truncated or in an unknown format',
-    'Pass the tool’s complete, unmodified output. docs/drift.md lists the supported formats.',
+    'Pass the tool’s complete, unmodified output. docs/guides/drift.md lists the supported formats.',
   ),
   PASSWORD_SHARED: note(
     'a Neon connection string holds the password of a parent, default or protected branch',

@@ -10,7 +10,7 @@ import { selectStrings } from './select.ts';
 const identityCenterSession = /:assumed-role\/AWSReservedSSO_/;
 
 export const sessionNameRemedy =
-  'Give each approver their own IAM role or user, or enforce the name in IAM and set `aws_name_enforced: true` on the approver (docs/policy.md).';
+  'Give each approver their own IAM role or user, or enforce the name in IAM and set `aws_name_enforced: true` on the approver (docs/reference/policy.md).';
 
 /** Whether another person could have obtained this ARN by choosing its name: a session of a role that several approvers share, or a federated user. */
 export function hasCallerChosenName(policy: Policy, caller: string): boolean {

@@ -9,7 +9,7 @@ import { buildAdapterKit } from '../../infra/adapter-kit.ts';
 import { bundleCli } from '../../infra/bundle.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const page = readFileSync(join(root, 'docs/adapters.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/adapters.md'), 'utf8');
 const [adapter = '', suite = ''] = [...page.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map(([, text = '']) => text);
 const [, list = ''] = /^ {3}```ts\n([\s\S]*?)^ {3}```$/m.exec(page) ?? [];
 const [, plan = ''] = /^```yml\n([\s\S]*?)^```$/m.exec(page) ?? [];

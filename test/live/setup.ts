@@ -18,7 +18,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
     await sim?.stop();
     const lines = accounts.skipped.map((reason) => `Skipped ${reason}.`);
     if (sim) lines.push('LOCKKEEPER_LIVE_FAKES is set: no real account was used.');
-    if (!accounts.aws && accounts.providers.length === 0) lines.push('No account is configured, so nothing was tested. See docs/live-tests.md.');
+    if (!accounts.aws && accounts.providers.length === 0) lines.push('No account is configured, so nothing was tested. See test/live/README.md.');
     process.stdout.write(`${lines.join('\n')}\n`);
   };
 }

@@ -21,7 +21,7 @@ export interface Transcript {
   readonly result: DemoResult;
 }
 
-/** Renders `docs/deploy-proof.md`. */
+/** Renders `deploy-proof.md`. */
 export function page(transcript: Transcript): string {
   const { result, timings, resources } = transcript;
   const count = Object.values(resources).reduce((sum, n) => sum + n, 0);

@@ -57,7 +57,7 @@ export async function run(options: RunOptions): Promise<boolean> {
     const removed = options.keep || (await remove(cdk, clients, timed));
     for (const sentence of result.proven) print(`  ✓ ${sentence}\n`);
     if (result.problem !== undefined) print(`\nFAILED: ${result.problem}\n`);
-    if (options.proof && result.ok) writeFileSync(join(root, 'docs', 'deploy-proof.md'), page(transcript(options, deployed, timings, result)));
+    if (options.proof && result.ok) writeFileSync(join(root, 'deploy-proof.md'), page(transcript(options, deployed, timings, result)));
     return result.ok && removed;
   } catch (error) {
     print(`\nFAILED: ${error instanceof Error ? error.message : String(error)}\n`);

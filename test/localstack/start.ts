@@ -10,7 +10,7 @@ import { type Endpoint, findEndpoint, needsOf } from './endpoint.ts';
 
 const usage = `npm run test:localstack -- [--proof] [--keep]
 
-  --proof   writes docs/deploy-proof.md
+  --proof   writes deploy-proof.md
   --keep    keeps the deployment
 `;
 

@@ -8,7 +8,7 @@ import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
 import { openHouse } from '../../support/house/house.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const page = readFileSync(join(root, 'docs/adapters.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/adapters.md'), 'utf8');
 const examples = (language: string) => [...page.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gm'))].map(([, text = '']) => text);
 
 let cloud: ClockedCloud;

@@ -11,7 +11,7 @@ import { ofType } from '../../support/template/reading.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
-const page = read('docs/deploy.md');
+const page = read('docs/guides/deploy.md');
 const template = synthesizeTemplate({ timing: awsTiming });
 
 /** Which permission GitHub asks for, by the route as it is called here. docs.github.com/rest/authentication/permissions-required-for-github-apps */
@@ -59,7 +59,7 @@ function routes(): string[] {
   return [...new Set(found)].filter((route) => !route.includes('${')).sort();
 }
 
-describe('docs/deploy.md', () => {
+describe('docs/guides/deploy.md', () => {
   const manifest = JSON.parse(/```json\n([\s\S]*?)```/.exec(page)?.[1] ?? '{}') as { default_permissions: unknown; default_events: unknown };
 
   it('says of stacks what is so: versions that are fetched, and what roles are called and trust', () => {

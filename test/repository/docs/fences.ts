@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 export const root = join(import.meta.dirname, '../../..');
 /** Every page a reader of the product opens: decisions are records, and show no examples. */
-export const pages: readonly string[] = globSync(['*.md', 'docs/*.md'], { cwd: root }).sort();
+export const pages: readonly string[] = globSync(['*.md', 'docs/**/*.md'], { cwd: root }).sort();
 export const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
 
 export interface Fence {

@@ -8,7 +8,7 @@ import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
 const planIn = (example: string): string => example.replaceAll(/^```.*$/gm, '');
 const policy = { version: 1, environments: { preview: { http_hosts: ['api.hooks.example', 'api.login.example'] } } };
 
-describe('the examples of docs/plan-format.md do what they say:', () => {
+describe('the examples of docs/reference/plan-format.md do what they say:', () => {
   let cloud: ClockedCloud;
   beforeAll(async () => {
     cloud = await openCloud();

@@ -29,20 +29,20 @@ describe('a plan of the documentation does what it says:', () => {
     const played = plans.filter(
       ({ page, body }) =>
         body.includes('clerk') ||
-        ['docs/neon.md', 'docs/stacks.md', 'docs/terraform.md', 'docs/vercel.md'].includes(page) ||
+        ['docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
     );
     expect(plans).toEqual(played);
   });
 
-  it('docs/neon.md', () =>
-    playPlan('docs/neon.md', plans.find(({ page }) => page === 'docs/neon.md')?.body ?? '', {
+  it('docs/guides/neon.md', () =>
+    playPlan('docs/guides/neon.md', plans.find(({ page }) => page === 'docs/guides/neon.md')?.body ?? '', {
       world: [{ 'neon.database': { branch: 'main', name: 'shop', owner: 'app' } }],
       steps: [{ open: 'feat', expect: { status: 'complete', vercel: { 'DATABASE_URL@preview/feat': '~-pooler.', 'DIRECT_URL@preview/feat': '~/shop?' } } }],
     }));
 
-  it('docs/vercel.md', () =>
-    playPlan('docs/vercel.md', plans.find(({ page }) => page === 'docs/vercel.md')?.body ?? '', {
+  it('docs/guides/vercel.md', () =>
+    playPlan('docs/guides/vercel.md', plans.find(({ page }) => page === 'docs/guides/vercel.md')?.body ?? '', {
       settings: { vercel: { outcome: 'READY' } },
       world: [{ 'vercel.project': { autoAssignCustomDomains: false } }],
       steps: [
@@ -51,9 +51,9 @@ describe('a plan of the documentation does what it says:', () => {
       ],
     }));
 
-  it('docs/stacks.md', () => {
-    const { body } = plans.find(({ page }) => page === 'docs/stacks.md') as { body: string };
-    return playPlan('docs/stacks.md', body, {
+  it('docs/guides/stacks.md', () => {
+    const { body } = plans.find(({ page }) => page === 'docs/guides/stacks.md') as { body: string };
+    return playPlan('docs/guides/stacks.md', body, {
       secrets: { QUEUE_TOKEN: 'queue-token-3c9a' },
       policy: { version: 1, environments: { preview: { stacks: {} } } },
       steps: [
@@ -64,8 +64,8 @@ describe('a plan of the documentation does what it says:', () => {
     });
   });
 
-  it('docs/terraform.md', () =>
-    playPlan('docs/terraform.md', plans.find(({ page }) => page === 'docs/terraform.md')?.body ?? '', {
+  it('docs/guides/terraform.md', () =>
+    playPlan('docs/guides/terraform.md', plans.find(({ page }) => page === 'docs/guides/terraform.md')?.body ?? '', {
       secrets: { DB_PASSWORD: 'db-password-5e1f' },
       policy: { version: 1, environments: { preview: { stacks: {} } } },
       steps: [

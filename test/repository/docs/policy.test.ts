@@ -22,7 +22,7 @@ function blocks(page: string, language: string): string[] {
   return [...found].filter(([, info]) => info === language).map(([, , body = '']) => body);
 }
 
-const page = 'docs/policy.md';
+const page = 'docs/reference/policy.md';
 const policies = pages.flatMap((name) => blocks(name, 'yaml policy').map((policy, index) => ({ name, at: index + 1, policy })));
 const read = (body: string | undefined) => readPolicy(body ?? '', 'lockkeeper.yaml');
 
@@ -37,7 +37,7 @@ describe('a policy in the documentation', () => {
   });
 });
 
-describe('the examples of docs/policy.md', () => {
+describe('the examples of docs/reference/policy.md', () => {
   it('are all judged here', () => {
     expect(more).toEqual([]);
     expect(blocks(page, 'yaml')).toEqual([]);

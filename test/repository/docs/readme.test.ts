@@ -22,7 +22,7 @@ function targetsIn(page: string): string[] {
 
 describe('a plan in the documentation', () => {
   it('stands in the README and in the reference', () => {
-    expect(plans.map(({ page }) => page)).toEqual(expect.arrayContaining(['README.md', 'docs/plan-format.md']));
+    expect(plans.map(({ page }) => page)).toEqual(expect.arrayContaining(['README.md', 'docs/reference/plan-format.md']));
   });
 
   it.each(plans)('$page, plan $at: has no mistake, in any environment it knows', ({ plan: source }) => {

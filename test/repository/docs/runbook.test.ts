@@ -11,7 +11,7 @@ import { type Jobs, recordOf } from '../../support/house/mail.ts';
 import { askedRun, knowPeople, throughAws, wake, writeAnswer } from '../../support/ports/people.ts';
 import { openWorkbench, type Workbench } from '../../support/ports/workbench.ts';
 
-const runbook = readFileSync(new URL('../../../docs/runbook.md', import.meta.url), 'utf8');
+const runbook = readFileSync(new URL('../../../docs/guides/runbook.md', import.meta.url), 'utf8');
 const searches = [...runbook.matchAll(/^logs (\w+) \| (grep .*)$/gm)].map(([, group = '', command = '']) => ({ group, command }));
 const changes = [{ id: 'a', things: { x: '1' } }];
 const groups = { control: 'RunController', lines: 'LineWorker', dead: 'DeadLetter' } as const;

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { readScenario, type Scenario } from '../../scenarios/scenario.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const page = readFileSync(join(root, 'docs/what-stops-an-apply.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/approvals.md'), 'utf8');
 const folder = 'test/scenarios/stale';
 const files = globSync('*.yaml', { cwd: join(root, folder) }).map((file) => basename(file, '.yaml'));
 const scenarioOf = (name: string): Scenario => readScenario(join(root, folder, `${name}.yaml`));

@@ -15,7 +15,7 @@ describe('the list of untested rules', () => {
   });
 
   it('parses every rule id exactly once', () => {
-    const numbers = uncited(readFileSync(join(import.meta.dirname, '../../../docs/rules.md'), 'utf8'), []);
+    const numbers = uncited(readFileSync(join(import.meta.dirname, './README.md'), 'utf8'), []);
     expect(numbers).toHaveLength(230);
     expect(new Set(numbers).size).toBe(numbers.length);
   });

@@ -14,10 +14,10 @@ export function uncited(rules: string, texts: Iterable<string>): string[] {
   return [...rules.matchAll(/^\| (\d+\.\d+) \|/gm)].map(([, number]) => `R${number}`).filter((number) => !cited.has(number));
 }
 
-/** What may cite a rule: tests beside the code, everything under test/, scenarios, and the decisions. */
-const citing = ['{functions,infra,shared,events}/**/*.test.ts', 'test/**/*.ts', 'test/scenarios/**/*.yaml', 'docs/adr/*.md'];
+/** Files that may cite a rule. */
+const citing = ['{functions,infra,shared,events}/**/*.test.ts', 'test/**/*.ts', 'test/scenarios/**/*.yaml'];
 
 if (import.meta.main) {
   const texts = globSync(citing, { cwd: root }).map((file) => readFileSync(join(root, file), 'utf8'));
-  for (const number of uncited(readFileSync(join(root, 'docs/rules.md'), 'utf8'), texts)) console.log(number);
+  for (const number of uncited(readFileSync(join(root, 'test/repository/rules/README.md'), 'utf8'), texts)) console.log(number);
 }
