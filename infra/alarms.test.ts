@@ -139,7 +139,7 @@ describe('the alarms', () => {
   });
 
   it('each have a runbook section with meaning, diagnosis and fix', () => {
-    const runbook = readFileSync(join(root, 'docs', 'runbook.md'), 'utf8');
+    const runbook = readFileSync(join(root, 'docs/guides/runbook.md'), 'utf8');
     const sections = new Map(
       runbook
         .split(/^## /m)
@@ -148,7 +148,7 @@ describe('the alarms', () => {
     );
     expect([...sections.keys()].filter((name) => /^[a-z-]+$/.test(name)).sort()).toEqual([...alarms.keys()].sort());
     for (const [name, { AlarmDescription }] of alarms) {
-      expect(AlarmDescription).toContain(`docs/runbook.md, section ${name}`);
+      expect(AlarmDescription).toContain(`docs/guides/runbook.md, section ${name}`);
       expect(sections.get(name)?.match(/^\*\*.+?\*\*/gm)?.length).toBeGreaterThanOrEqual(3);
       expect(sections.get(name)).toContain('```');
     }

@@ -34,7 +34,7 @@ export interface AlarmsProps {
 }
 
 /**
- * CloudWatch alarms, published to one SNS topic. Each is named after its section in docs/runbook.md. Missing data counts as healthy, because
+ * CloudWatch alarms, published to one SNS topic. Each is named after its section in docs/guides/runbook.md. Missing data counts as healthy, because
  * most metrics exist only during a failure. The exception is `stopped-schedule`.
  */
 export class LockkeeperAlarms extends Construct {
@@ -75,7 +75,7 @@ export class LockkeeperAlarms extends Construct {
     this.#names.push(name);
     const alarm = new Alarm(this, name, {
       alarmName: alarmName(name),
-      alarmDescription: `${description}. What to do: docs/runbook.md, section ${name}.`,
+      alarmDescription: `${description}. What to do: docs/guides/runbook.md, section ${name}.`,
       metric,
       threshold,
       evaluationPeriods: 1,

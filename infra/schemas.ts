@@ -13,13 +13,13 @@ import { policyPage } from './reference/policy-page.ts';
 const root = new URL('../', import.meta.url);
 /** Generators by output path, relative to the repository root. */
 export const generatedFiles: Readonly<Record<string, () => string>> = {
-  'docs/assumptions.md': assumptionsPage,
+  'infra/simulator/assumptions.md': assumptionsPage,
   'docs/drift.v1.schema.json': () => `${JSON.stringify(driftJsonSchema(), null, 2)}\n`,
-  'docs/errors.md': errorsPage,
+  'docs/reference/errors.md': errorsPage,
   'docs/lockkeeper.schema.json': () => `${JSON.stringify(policyJsonSchema(), null, 2)}\n`,
-  'docs/plan-format.md': () => planFormatPage(registry),
+  'docs/reference/plan-format.md': () => planFormatPage(registry),
   ...Object.fromEntries(dashboardPictures.map(({ name, draw }) => [`docs/pictures/dashboard/${name}`, draw])),
-  'docs/policy.md': policyPage,
+  'docs/reference/policy.md': policyPage,
   'docs/release.plan.schema.json': () => `${JSON.stringify(planJsonSchema(registry), null, 2)}\n`,
 };
 

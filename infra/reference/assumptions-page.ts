@@ -48,7 +48,7 @@ function verdict(file: string, id: string, text: string): Assumption['verified']
   return yes && no ? 'in part' : yes ? 'yes' : 'no';
 }
 
-/** Generates `docs/assumptions.md`. */
+/** Generates `infra/simulator/assumptions.md`. */
 export function assumptionsPage(): string {
   const all = assumed();
   const counted = (verified: Assumption['verified']) => all.flatMap(({ assumptions }) => assumptions).filter((one) => one.verified === verified).length;

@@ -32,7 +32,7 @@ const exits = `
 
 An error's own exit code applies only if no line has started. After that, a failed run exits with 1, or 3 if it lost its lease.`;
 
-/** Generates `docs/errors.md`. */
+/** Generates `docs/reference/errors.md`. */
 export function errorsPage(): string {
   return page(
     generatedFrom('`shared/errors/codes.ts`'),

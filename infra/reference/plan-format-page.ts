@@ -59,16 +59,16 @@ const ops: Readonly<Record<string, string>> = {
   'manual.step':
     'A task for a user. An apply prints the instructions, continues with independent lines and ends as `partial` (exit 2). Run `lockkeeper confirm <line>`, or comment `/lockkeeper confirm <line>`, to resume. Steps are never rolled back. Other lines wait for one with `depends_on`.',
   'neon.branch':
-    'A database branch with one read-write endpoint and [its own password](neon.md#passwords). Lines can use root, default and protected branches, which are never deleted.',
+    'A database branch with one read-write endpoint and [its own password](../guides/neon.md#passwords). Lines can use root, default and protected branches, which are never deleted.',
   'pulumi.stack':
     'An existing Pulumi stack (`pulumi stack init`). Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later. Tests use recordings of 3.259.0, not the real program.',
   'terraform.root':
     'A Terraform or OpenTofu root module, using the backend it declares. Lockkeeper applies exactly the saved plan, after approval if required. Stacks are not rolled back. A destroy removes the stack, unless it had state before Lockkeeper first applied it.',
   'vercel.deploy': "Deploys the run's commit, or waits for an existing deployment of it. A destroy leaves deployments in place.",
   'vercel.promote':
-    "Makes the run's commit the production deployment, after approval, after the lines it depends on and after the project's production variables. Keeps Vercel's automatic promotion off. See [Vercel](vercel.md#gating-production-code).",
+    "Makes the run's commit the production deployment, after approval, after the lines it depends on and after the project's production variables. Keeps Vercel's automatic promotion off. See [Vercel](../guides/vercel.md#gating-production-code).",
   'vercel.env':
-    'Environment variables of one target, for one branch or all. An existing deployment of the commit is rebuilt once per project and target, after the last write. A line that uses outputs of that deployment causes a second build. If a rebuild cannot start (`REDEPLOY_FAILED`), the variables stay and the next run retries. Removals and rollbacks do not rebuild. Lines that use the outputs [wait for the build](vercel.md#waiting-for-a-build).',
+    'Environment variables of one target, for one branch or all. An existing deployment of the commit is rebuilt once per project and target, after the last write. A line that uses outputs of that deployment causes a second build. If a rebuild cannot start (`REDEPLOY_FAILED`), the variables stay and the next run retries. Removals and rollbacks do not rebuild. Lines that use the outputs [wait for the build](../guides/vercel.md#waiting-for-a-build).',
 };
 
 const rules = [
@@ -82,7 +82,7 @@ const rules = [
   'Validation reports all errors at once, with their positions.',
 ];
 
-/** Generates `docs/plan-format.md`. */
+/** Generates `docs/reference/plan-format.md`. */
 export function planFormatPage(registry: OpRegistry): string {
   const found = registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
   const sections = found.map((op, index) =>
@@ -100,7 +100,7 @@ export function planFormatPage(registry: OpRegistry): string {
   return page(
     generatedFrom('the plan schema and the ops'),
     '# The plan file',
-    '`release.plan.yaml` lists the changes that accompany your code. Each entry under `changes` is a *line*. Check the file with `lockkeeper validate`, which needs no credentials. Editors can use [`release.plan.schema.json`](release.plan.schema.json).',
+    '`release.plan.yaml` lists the changes that accompany your code. Each entry under `changes` is a *line*. Check the file with `lockkeeper validate`, which needs no credentials. Editors can use [`release.plan.schema.json`](../release.plan.schema.json).',
     example,
     `## Top-level keys\n\n${keyTable(fileSchema(z.unknown(), z.unknown()), { version: 'Format version: `1`.' })}`,
     `## Line keys\n\n${keyTable(lineSchema(z.unknown()))}\n\nOther keys are parameters of the op. A line runs after the lines it references or lists in \`depends_on\`. Independent lines run in parallel.`,

@@ -66,12 +66,12 @@ const problems = (): string =>
     .problems.map(({ code: name, message, at }) => `${at?.file}:${at?.line}:${at?.column} ${name} ${message}`)
     .join('\n');
 
-/** Generates `docs/policy.md`. */
+/** Generates `docs/reference/policy.md`. */
 export function policyPage(): string {
   return page(
     generatedFrom('the policy schema'),
     '# The policy file',
-    '`lockkeeper.yaml`, in the repository root, sets which events run which environments, who approves, and what lines may use. It is always read from the **default branch**, so a pull request cannot change its own policy. Local runs use the last fetched remote default branch, or the local one if there is no remote. Editors can use [`lockkeeper.schema.json`](lockkeeper.schema.json).',
+    '`lockkeeper.yaml`, in the repository root, sets which events run which environments, who approves, and what lines may use. It is always read from the **default branch**, so a pull request cannot change its own policy. Local runs use the last fetched remote default branch, or the local one if there is no remote. Editors can use [`lockkeeper.schema.json`](../lockkeeper.schema.json).',
     `## Defaults\n\nThe file is optional, and only \`version\` is required. By default, secrets come from \`lockkeeper/<environment>/\`, no \`http\` hosts are allowed, any provider block is allowed, and users with \`maintain\` or \`admin\` approve.\n\n${usual}`,
     'An invalid policy, a file misnamed `lockkeeper.yml` or an unreadable default branch is an error. The defaults do not apply then.',
     `## Example\n\n${whole}`,
@@ -88,7 +88,7 @@ export function policyPage(): string {
     `### Credentials\n\nProvider credentials are read from \`lockkeeper/<environment>/<variable>\`. If \`credentials\` is set, only those listed are allowed. A variable named in a provider block (\`…_env\`) can be listed there or in \`secrets\`, as \`env://NAME\`.`,
     `### Leases\n\nA run locks its scope with a lease that it renews. After a crash, the scope is free once the lease expires. \`lockkeeper validate\` checks the five-minute minimum of \`lease_ttl\`. The installation also requires nine times its line timeout.`,
     `### Slack\n\n${keyTable(policyParts.slack)}`,
-    `### Stacks\n\n${keyTable(policyParts.stacks)}\n\n[Stack lines](stacks.md) (\`terraform.root\`, \`pulumi.stack\`) execute code from the commit, so they require this block. The tool receives these settings and none of Lockkeeper's own environment.`,
+    `### Stacks\n\n${keyTable(policyParts.stacks)}\n\n[Stack lines](../guides/stacks.md) (\`terraform.root\`, \`pulumi.stack\`) execute code from the commit, so they require this block. The tool receives these settings and none of Lockkeeper's own environment.`,
     `### Drift\n\n${keyTable(policyParts.drift)}\n\nIgnore rules:\n\n${keyTable(policyParts.ignored)}`,
     `### Secrets\n\n\`env://NAME\` always resolves within the run's environment. \`doppler://\` and \`op://\` references must be listed in \`secrets\`, as must \`aws-sm://\` and \`ssm://\` references outside \`lockkeeper/<environment>/\`. \`*\` matches zero or more characters. No entry grants access to Lockkeeper's own secrets or another environment's.`,
     `### Provider blocks\n\nA plan's provider block must contain every key and value of one listed block, recursively. Extra keys are allowed, so \`[{}]\` allows any block. Values are compared literally: list a project by both ID and name if plans use both.`,

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { embeddedMachineUnkept, fauxqsUnkept, machineUnkeptBy, memoryQueuesUnkept } from './known-differences.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/reliability.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/reference/reliability.md'), 'utf8');
 const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 
-test('docs/reliability.md lists exactly the known emulator differences', () => {
+test('docs/reference/reliability.md lists exactly the known emulator differences', () => {
   const lists = { MiniStack: machineUnkeptBy('MiniStack 1.5.33'), 'embedded stack': embeddedMachineUnkept, fauxqs: fauxqsUnkept, memory: memoryQueuesUnkept };
   const known = Object.entries(lists).flatMap(([who, unkept]) => Object.entries(unkept).map(([promise, instead]) => ({ promise, who, instead })));
   const table = tables.find((candidate) => known.some(({ promise }) => candidate.includes(`| ${promise} |`))) ?? '';

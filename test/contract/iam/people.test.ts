@@ -28,7 +28,7 @@ import { judge, missingStatement } from './judge.ts';
 import { openRecorder, type Recorder } from './recorder.ts';
 
 /**
- * Evaluates `--stack` commands against the user policies in docs/deploy.md. The CloudFormation call is added manually because it is not
+ * Evaluates `--stack` commands against the user policies in docs/guides/deploy.md. The CloudFormation call is added manually because it is not
  * emulated. GetCallerIdentity needs no permission.
  */
 const people = ['reader', 'operator', 'approver'] as const;
@@ -64,7 +64,7 @@ describe('user access to AWS through --stack', () => {
     expect([...new Set(recorder.requests().map(({ caller }) => caller))].sort()).toEqual([...people].sort());
   });
 
-  it('is allowed by the policies that docs/deploy.md gives them', () => {
+  it('is allowed by the policies that docs/guides/deploy.md gives them', () => {
     const denied = calls.filter((call) => !judge(grants, call).allowed);
     expect([
       ...new Set(denied.map((call) => `${call.caller} ${call.action} ${call.resource} ${JSON.stringify(call.keys)}: ${missingStatement(call)}`)),
@@ -175,9 +175,9 @@ interface Statement {
   readonly Condition?: Grant['condition'];
 }
 
-/** Reads a policy from docs/deploy.md and substitutes its uppercase placeholders. */
+/** Reads a policy from docs/guides/deploy.md and substitutes its uppercase placeholders. */
 function policyUnder(heading: string): readonly Statement[] {
-  const page = readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', 'deploy.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/guides/deploy.md'), 'utf8');
   const [, text] = new RegExp(`### ${heading}\\n[\\s\\S]*?\`\`\`json\\n([\\s\\S]*?)\`\`\``).exec(page) ?? [];
   const { outputs } = stage.stack;
   const names = { TABLE: tableName(), BUCKET: String(outputs['BucketName']), API_ID: apiId, STACK: stackName, REGION: region, ACCOUNT: account };
