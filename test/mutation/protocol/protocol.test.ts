@@ -27,8 +27,8 @@ test.each([...new Map(simulated.map(({ caughtBy }) => [JSON.stringify(caughtBy),
 
 test.each(simulated.map(({ name, breaks }) => [name, breaks]))('%s: violates %s', (name, invariant) => {
   expect(violations[name]).toContainEqual(expect.stringMatching(`^${invariant}: `));
-  // An edit that only crashes the product proves nothing. A case may still throw because the mutant left its script.
-  expect(violations[name]).not.toContainEqual(expect.stringMatching(/^thrown: (a job failed|\w+Error:)/));
+  // An edit that only crashes the product proves nothing. A case may still throw a plain Error when the mutant left its script.
+  expect(violations[name]).not.toContainEqual(expect.stringMatching(/^thrown: (?!Error:)/));
 });
 
 test.each(delegated)('$name: the $suite suite has the same mutant for $breaks', ({ suite, edits, breaks }) => {
