@@ -3,7 +3,7 @@ import { listenOnLoopback } from '../../infra/local/http/loopback.ts';
 import { openObjectStore } from '../../infra/local/s3/object-store.ts';
 import { s3Server } from '../../infra/local/s3/s3-server.ts';
 
-/** A versioned bucket on the embedded stack's S3 endpoint. */
+/** A versioned bucket on the local emulator's S3 endpoint. */
 export async function startBucket(): Promise<{ url: string; name: string; stop(): Promise<void> }> {
   const name = 'contract';
   const store = openObjectStore();

@@ -6,14 +6,14 @@ import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 import { roleOf, signedIn } from './signed-in.ts';
 
 /** An approval, its withdrawal and a command, sent as `--stack` sends them. */
-export async function throughCliApi(stage: EmulatorHarness): Promise<void> {
+export async function throughCliApi(harness: EmulatorHarness): Promise<void> {
   const production = { required: 2, approvers: [{ github: 'robin', aws: roleOf('robin') }, { github: 'alex' }] };
-  stage.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
-  const pull = openPull(stage, 'cli-api', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CLI_MODE: first } }\n'));
-  await deliverPull(stage, pull, 'opened');
-  const run = await stage.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
-  const { q, digest } = await until('the approval request', () => openRequestOf(stage, run));
-  const stack = stackOf('Lockkeeper', stage.stack.outputs, await signedIn(stage, 'robin'));
+  harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
+  const pull = openPull(harness, 'cli-api', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { CLI_MODE: first } }\n'));
+  await deliverPull(harness, pull, 'opened');
+  const run = await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
+  const { q, digest } = await until('the approval request', () => openRequestOf(harness, run));
+  const stack = stackOf('Lockkeeper', harness.stack.outputs, await signedIn(harness, 'robin'));
   await stack.api.decide({ action: 'approve', requestId: stack.store.ids.fresh(), run: run.id, q, digest });
   await stack.api.decide({ action: 'withdraw', run: run.id, q, digest });
   const { repository, plan, environment, branch, commit } = run;
@@ -28,5 +28,5 @@ export async function throughCliApi(stage: EmulatorHarness): Promise<void> {
     commit,
     reconcile: false,
   });
-  await stage.runOf(pull.sha, ({ phase }) => phase === 'done');
+  await harness.runOf(pull.sha, ({ phase }) => phase === 'done');
 }

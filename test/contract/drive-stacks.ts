@@ -17,52 +17,52 @@ export const stackPlay: Play = { ...created, plan: [hangs, { plan: 'the saved pl
 type Tool = ReturnType<typeof recordedTool>;
 
 /** Exercises every AWS call for stack lines. */
-export async function driveStacks(stage: EmulatorHarness, tool: Tool): Promise<void> {
-  allowStacks(stage, { protected: true });
-  await cancelled(stage, await begun(stage, tool, 'plan-hangs', 'plan'));
-  const pull = openStackPull(stage, 'is-asked');
-  await deliverPull(stage, pull, 'opened');
-  await approve(stage, await stage.runOf(pull.sha, ({ phase }) => phase === 'awaiting'));
-  await stage.runOf(pull.sha);
-  allowStacks(stage);
-  await cancelled(stage, await begun(stage, tool, 'apply-hangs', 'apply'));
-  await takenOver(stage, await begun(stage, tool, 'loses-its-lease', 'apply'));
+export async function driveStacks(harness: EmulatorHarness, tool: Tool): Promise<void> {
+  allowStacks(harness, { protected: true });
+  await cancelled(harness, await begun(harness, tool, 'plan-hangs', 'plan'));
+  const pull = openStackPull(harness, 'is-asked');
+  await deliverPull(harness, pull, 'opened');
+  await approve(harness, await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting'));
+  await harness.runOf(pull.sha);
+  allowStacks(harness);
+  await cancelled(harness, await begun(harness, tool, 'apply-hangs', 'apply'));
+  await takenOver(harness, await begun(harness, tool, 'loses-its-lease', 'apply'));
 }
 
 /** Opens a pull request whose tool hangs. */
-async function begun(stage: EmulatorHarness, tool: Tool, branch: string, call: 'plan' | 'apply'): Promise<Pull> {
+async function begun(harness: EmulatorHarness, tool: Tool, branch: string, call: 'plan' | 'apply'): Promise<Pull> {
   const count = () => tool.calls().filter((one) => one.call === call).length;
   const before = count();
-  const pull = openStackPull(stage, branch);
-  await deliverPull(stage, pull, 'opened');
+  const pull = openStackPull(harness, branch);
+  await deliverPull(harness, pull, 'opened');
   await until(`the tool of ${branch} is at work`, () => (count() > before ? true : undefined));
   return pull;
 }
 
-async function cancelled(stage: EmulatorHarness, pull: Pull): Promise<void> {
-  const [build] = stage.stack.buildPids();
-  await cancel(stage, await stage.runOf(pull.sha, () => true));
-  await advanceUntilStopped(stage.stack, build);
-  await stage.runOf(pull.sha);
+async function cancelled(harness: EmulatorHarness, pull: Pull): Promise<void> {
+  const [build] = harness.stack.buildPids();
+  await cancel(harness, await harness.runOf(pull.sha, () => true));
+  await advanceUntilStopped(harness.stack, build);
+  await harness.runOf(pull.sha);
 }
 
 /** The lease expires during an apply. The next commit's run takes it and stops the old job. */
-async function takenOver(stage: EmulatorHarness, pull: Pull): Promise<void> {
-  const [build] = stage.stack.buildPids();
-  const first = await stage.runOf(pull.sha, () => true);
-  const next = pushStack(stage, pull);
-  await deliverPush(stage, next, pull.sha);
+async function takenOver(harness: EmulatorHarness, pull: Pull): Promise<void> {
+  const [build] = harness.stack.buildPids();
+  const first = await harness.runOf(pull.sha, () => true);
+  const next = pushStack(harness, pull);
+  await deliverPush(harness, next, pull.sha);
   const scope = scopeKey({ repository: String(demo.repositoryId), plan: 'main', environment: 'preview', scope: `pr-${pull.number}` });
-  const waiting = await stage.runOf(next.sha, (run) => run.waitsUntil !== undefined);
+  const waiting = await harness.runOf(next.sha, (run) => run.waitsUntil !== undefined);
   const ranOut = async () => {
-    if ((await stage.stack.nextDue(1)) === undefined) return undefined;
-    await stage.table.write(leaseKey(scope), { set: { expiresAt: 1 } }, equal('holder', first.id));
-    const lease = await stage.table.get(leaseKey(scope));
+    if ((await harness.stack.nextDue(1)) === undefined) return undefined;
+    await harness.table.write(leaseKey(scope), { set: { expiresAt: 1 } }, equal('holder', first.id));
+    const lease = await harness.table.get(leaseKey(scope));
     if (lease?.['holder'] !== first.id) return true;
-    await queueStep({ queues: queuesOf(stage) }, waiting);
+    await queueStep({ queues: queuesOf(harness) }, waiting);
     return undefined;
   };
   await until('the lease is the next run’s', ranOut);
-  await advanceUntilStopped(stage.stack, build);
-  await stage.runOf(next.sha);
+  await advanceUntilStopped(harness.stack, build);
+  await harness.runOf(next.sha);
 }

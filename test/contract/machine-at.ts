@@ -8,7 +8,7 @@ import {
 } from '@aws-sdk/client-sfn';
 import { CreateQueueCommand, DeleteMessageCommand, DeleteQueueCommand, ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import { expect, vi } from 'vitest';
-import { approvalStates } from '../../infra/approval-states.ts';
+import { approvalStates } from '../../infra/constructs/approval-states.ts';
 import { type Environment, sfn, sqs } from '../../shared/platform/aws/aws-clients.ts';
 import { stepFunctions } from '../../shared/platform/aws/state-machine.ts';
 import type { StateMachine } from '../../shared/ports/state-machine.ts';

@@ -7,7 +7,7 @@ import {
   UpdateFunctionConfigurationCommand,
   waitUntilFunctionUpdatedV2,
 } from '@aws-sdk/client-lambda';
-import { ENTRY_METADATA } from '../../infra/entry-function.ts';
+import { ENTRY_METADATA } from '../../infra/constructs/entry-function.ts';
 import type { Template } from '../../infra/template.ts';
 
 export interface DeployedFunction {

@@ -1,5 +1,5 @@
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import { approvalStates } from '../../approval-states.ts';
+import { approvalStates } from '../../constructs/approval-states.ts';
 import { readDefinition } from './definition.ts';
 import { type RunningExecution, startExecution } from './execution.ts';
 import type { Message } from './integrations.ts';

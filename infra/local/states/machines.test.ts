@@ -8,7 +8,7 @@ import {
 } from '@aws-sdk/client-sfn';
 import { ReceiveMessageCommand } from '@aws-sdk/client-sqs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { approvalStates } from '../../approval-states.ts';
+import { approvalStates } from '../../constructs/approval-states.ts';
 import { sqsOf } from '../sample-clients.ts';
 import { templateOf } from '../sample-template.ts';
 import { type LocalStack, startLocalStack } from '../stack.ts';

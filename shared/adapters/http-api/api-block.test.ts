@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { apiBlock, identityOf, provider, providerFor, writesEnvironment } from './api-block.ts';
-import { connection, credentialsFor } from './auth.ts';
+import { apiBlock, connection, credentialsFor, identityOf, provider, providerFor, writesEnvironment } from './api-block.ts';
 
 const base_url = 'https://api.example.com/v1/';
 const wrong = (block: object) =>

@@ -1,7 +1,12 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import type { Scalar } from '../../model/config/plan.ts';
+import type { ResolvedParams, Value } from '../../model/op/value.ts';
+import { isValue } from '../../model/op/value.ts';
+import { invalid, keyText } from '../params/param.ts';
+import { entriesAt } from '../params/value-tree.ts';
 
 /** Matches `{name}` (a line variable) or `{id}` (the provider's id), but not the plan file's `${…}` syntax. */
-const placeholder = /(?<!\$)\{([a-z][a-z0-9_]*)\}/g;
+export const placeholder = /(?<!\$)\{([a-z][a-z0-9_]*)\}/g;
 
 export const placeholdersIn = (path: string): readonly string[] => [...new Set([...path.matchAll(placeholder)].map(([, name]) => name as string))];
 
@@ -14,9 +19,10 @@ export function expandPath(path: string, values: Readonly<Record<string, string>
   const [pathname = ''] = expanded.split(/[?#]/);
   const segments = pathname.split('/').slice(1);
   const empty = Object.entries(values).find(([name, value]) => value === '' && path.includes(`{${name}}`));
-  if (empty) throw invalid(path, `\`${empty[0]}\` is empty`);
-  if (!path.startsWith('/')) throw invalid(path, 'it must start with `/`');
-  if (expanded.includes('#') || segments.some((step) => /^(\.|%2e){1,2}$/i.test(step))) throw invalid(path, 'it must not contain `#` or a `.` or `..` segment');
+  if (empty) throw invalidPath(path, `\`${empty[0]}\` is empty`);
+  if (!path.startsWith('/')) throw invalidPath(path, 'it must start with `/`');
+  if (expanded.includes('#') || segments.some((step) => /^(\.|%2e){1,2}$/i.test(step)))
+    throw invalidPath(path, 'it must not contain `#` or a `.` or `..` segment');
   return expanded;
 }
 
@@ -26,5 +32,19 @@ export function displayPath(path: string, values: Readonly<Record<string, string
   return path.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? encode(values[name] as string) : text));
 }
 
-const invalid = (path: string, reason: string): LockkeeperError =>
+const invalidPath = (path: string, reason: string): LockkeeperError =>
   new LockkeeperError({ code: 'PARAM_INVALID', message: `Invalid request path \`${path}\`: ${reason}.`, details: { path } });
+
+/** Returns `vars` as strings. They end up in resource keys, so they cannot be secret. @throws LockkeeperError SECRET_IN_IDENTITY; PARAM_INVALID for `keep`. */
+export const variablesOf = (params: ResolvedParams): Readonly<Record<string, string>> => texts(params, 'vars');
+
+function texts(params: ResolvedParams, ...names: readonly string[]): Record<string, string> {
+  return Object.fromEntries(entriesAt(params, ...names).map(([name, tree]) => [name, String(identityValue(tree as Value, [...names, name].join('.')))]));
+}
+
+/** Unwraps a value that identifies a resource. It must be known and not secret. */
+export function identityValue(value: Value, name: string): Scalar {
+  if (!isValue(value)) throw invalid(`\`${name}\` must be a single value.`);
+  keyText({ [name]: value }, name);
+  return value.kind === 'known' ? value.value : '';
+}

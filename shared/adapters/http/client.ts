@@ -6,10 +6,9 @@ import type { Clock } from '../../ports/clock.ts';
 import { classify, isBusy } from './classify.ts';
 import { credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
-import { type Attempt, exchange } from './exchange.ts';
+import { type Attempt, buildUrl, exchange } from './exchange.ts';
 import { parseResponse } from './parse-response.ts';
 import { nextStep } from './retry.ts';
-import { buildUrl } from './url.ts';
 import { encodeBody } from './wire-body.ts';
 
 /** The timeout covers one attempt, including reading the body. */

@@ -1,6 +1,26 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { ResponseTooLarge, readBody } from './body.ts';
 import type { WireBody } from './wire-body.ts';
+
+/** Measured after decompression. Far above the largest list page that any adapter requests. */
+export const maxResponseBytes = 8 * 1024 * 1024;
+
+export class ResponseTooLarge extends Error {
+  override readonly name = 'AnswerTooLarge';
+}
+
+/** Streams the body into a string, with a size limit to bound memory use. @throws ResponseTooLarge above `limit` bytes, or the network error. */
+export async function readBody(response: Response, limit = maxResponseBytes): Promise<string> {
+  if (response.body === null) return '';
+  const decoder = new TextDecoder();
+  let size = 0;
+  let text = '';
+  for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
+    size += chunk.byteLength;
+    if (size > limit) throw new ResponseTooLarge();
+    text += decoder.decode(chunk, { stream: true });
+  }
+  return text + decoder.decode();
+}
 
 /** The outcome of sending a request once. */
 export type Attempt =
@@ -48,4 +68,15 @@ function systemCode(thrown: unknown): string {
   const cause = thrown instanceof Error ? thrown.cause : undefined;
   const code = typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined;
   return typeof code === 'string' && /^[A-Z0-9_]{1,40}$/.test(code) ? code : 'connection failed';
+}
+
+type Query = Readonly<Record<string, string | number | boolean | undefined>>;
+
+/** Appends the path and query to the base URL, preserving its path. Omits undefined query values. */
+export function buildUrl(baseUrl: string, path: string, query: Query = {}): URL {
+  const url = new URL(baseUrl.replace(/\/+$/, '') + path);
+  for (const [name, value] of Object.entries(query)) {
+    if (value !== undefined) url.searchParams.set(name, String(value));
+  }
+  return url;
 }

@@ -1,18 +1,30 @@
 import { z } from 'zod';
-import { isPlainMap } from '../../errors/quoted.ts';
+import { didYouMean } from '../../errors/nearest.ts';
+import { isPlainMap, quoted } from '../../errors/quoted.ts';
 import type { Params } from '../../model/config/plan.ts';
 import type { Op, Reading, ResourceChange, Step } from '../../model/op/op.ts';
-import { fieldHashes, isValue, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+import type { ResolvedParams, Value } from '../../model/op/value.ts';
+import { fieldHashes, isValue, sideOf } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
-import { provider } from '../http-api/api-block.ts';
-import { credentialsFor } from '../http-api/auth.ts';
+import { credentialsFor, provider } from '../http-api/api-block.ts';
 import { keepsType } from '../http-api/keeps-type.ts';
+import { placeholder, placeholdersIn } from '../http-api/placeholders.ts';
 import { stateDigest } from '../params/digest.ts';
 import { noResource } from '../params/no-resource.ts';
 import { invalid, oneValue } from '../params/param.ts';
-import { interpolate, validatePlaceholders } from './placeholders.ts';
 import { connectionOf, providerOf, verify, verifyStep } from './verify.ts';
+
+/** Substitutes placeholders in a single pass. */
+export const interpolate = (text: string, lookUp: (name: string) => string): string => text.replace(placeholder, (_whole, name: string) => lookUp(name));
+
+/** @throws LockkeeperError PARAM_INVALID for an undefined placeholder, which is usually a typo. */
+export function validatePlaceholders(param: string, text: string, vars: readonly string[]): void {
+  const unknown = placeholdersIn(text).find((name) => !vars.includes(name));
+  if (unknown === undefined) return;
+  const what = `\`${param}\` uses ${quoted(`{${unknown}}`)}, which is not defined in \`vars\`${didYouMean(unknown, vars)}`;
+  throw invalid(`${what}: define it, or add spaces (\`{ ${unknown} }\`) to use it as plain text.`);
+}
 
 /** Accepts a literal, template or `from` reference, but not `secret` or `keep`. */
 const nonSecret = <T extends z.ZodType>(literal: T) => z.union([literal, templateText, fromForm]);

@@ -1,24 +1,22 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
 import { isPlainMap } from '../../errors/quoted.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 import type { Connection, CredentialSpec, OpCall } from '../../model/op/op.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
-import { providerFor } from '../http-api/api-block.ts';
-import { connection } from '../http-api/auth.ts';
+import { connection, providerFor } from '../http-api/api-block.ts';
 import { expandPath } from '../http-api/placeholders.ts';
-import { isField, valueAt } from '../http-api/pointer.ts';
+import { valueAt } from '../http-api/pointer.ts';
+import { fieldName, path as requestPath } from '../http-api/resource/params.ts';
+import { orGone } from '../http-api/status-errors.ts';
 import { known } from '../params/param.ts';
-
-const field = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
 
 export const verify = z
   .strictObject({
     api: z.string().min(1).describe('Name of an API under `providers.manual`.'),
-    path: z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`'),
-    match: z.record(field, z.union([scalar, templateText, fromForm])).optional(),
+    path: requestPath,
+    match: z.record(fieldName, z.union([scalar, templateText, fromForm])).optional(),
     absent_status: z.array(z.int().min(400).max(599)).optional(),
   })
   .describe(
@@ -43,7 +41,10 @@ export async function verifyStep(given: ResolvedParams, call: OpCall): Promise<b
     isValue(value) ? [[name, known(value, name)] as const] : [],
   );
   const path = expandPath(known(check['path'] as Value, 'verify.path'), Object.fromEntries(vars));
-  const answer = await orAbsent(call.http.send({ method: 'GET', path, answer: z.unknown() }), statusesIn(check));
+  const answer = await orGone(
+    call.http.send({ method: 'GET', path, answer: z.unknown() }).then((found) => ({ found })),
+    statusesIn(check),
+  );
   if (answer === undefined) return false;
   return Object.entries((check['match'] ?? {}) as Record<string, Value>).every(([at, wanted]) => {
     const found = valueAt(answer.found, at);
@@ -55,13 +56,3 @@ const statusesIn = (check: ResolvedParams): readonly number[] => {
   const listed = check['absent_status'];
   return Array.isArray(listed) ? listed.map((one) => Number(known(one as Value, 'absent_status'))) : [];
 };
-
-async function orAbsent(answer: Promise<unknown>, absent: readonly number[]): Promise<{ readonly found: unknown } | undefined> {
-  try {
-    return { found: await answer };
-  } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError)) throw thrown;
-    if (thrown.code === 'PROVIDER_NOT_FOUND' || absent.includes(Number(thrown.problem.details?.['status']))) return undefined;
-    throw thrown;
-  }
-}

@@ -4,7 +4,6 @@ import type { LiveResource, Op, OpCall, Outputs, Previous, Reading, Remembered }
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';
-import { adoptVariables } from './adopt-variables.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { applyVariables } from './env-apply.ts';
 import { diffVariables } from './env-diff.ts';
@@ -15,6 +14,7 @@ import { deploymentOutputs, redeploy, redeployStatus } from './redeploy.ts';
 import { checkSensitive, sensitiveNames, sensitiveParam } from './sensitive.ts';
 import { branchDefault, customEnvironment, everyBranch, targetOf, targets } from './target.ts';
 import {
+  adoptVariables,
   isAt,
   isCiphertext,
   isShared,

@@ -1,8 +1,8 @@
-import type { Ancestry, CodeHost } from '../../ports/code-host.ts';
+import type { Ancestry, CodeHost, FileContent } from '../../ports/code-host.ts';
 import { archiveOf } from './archive.ts';
 import { defaultTip, tipOf } from './default-tip.ts';
-import { fileAt } from './file.ts';
-import { type Git, gitIn } from './git.ts';
+import type { Git } from './git.ts';
+import { gitFailed, gitIn } from './git.ts';
 import { isUnpushed } from './unpushed.ts';
 
 /**
@@ -40,4 +40,21 @@ async function ancestryOf(git: Git, commit: string, base: string): Promise<Ances
   if (ahead === undefined || behind === undefined || Number.isNaN(ahead) || Number.isNaN(behind)) return 'unknown';
   if (ahead > 0 && behind > 0) return 'diverged';
   return ahead > 0 ? 'ahead' : 'behind';
+}
+
+/** Reads a file at a commit. Uses `ls-tree` first, because `cat-file` fails the same way for a missing path and a broken repository. */
+export async function fileAt(git: Git, path: string, commit: string): Promise<FileContent> {
+  if (commit.startsWith('-')) throw gitFailed(`${commit} is not a commit`);
+  // Entries are `<mode> <type> <id>\t<path>`, ended by NUL; a link is a blob of mode 120000.
+  const { bytes } = await git.run('--literal-pathspecs', 'ls-tree', '-z', '--full-tree', commit, '--', path).catch(async (error: unknown) => {
+    if ((await git.line('rev-parse', '--verify', '--quiet', `${commit}^{commit}`).catch(() => commit)) !== undefined) throw error;
+    throw gitFailed(
+      `Commit ${commit.slice(0, 7)} is not in this checkout: run \`git fetch origin ${commit}\`. In GitHub Actions, check out with \`fetch-depth: 0\``,
+      error,
+    );
+  });
+  const [mode, type, id = ''] = bytes.toString('utf8').split(/[ \t]/, 3);
+  if (!mode) return undefined;
+  if (type !== 'blob' || mode === '120000') return 'not-a-file';
+  return (await git.run('cat-file', 'blob', id)).bytes;
 }

@@ -1,9 +1,10 @@
 import type { z } from 'zod';
+import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { GithubIdentity } from './identity.ts';
-import { parseGithubResponse } from './parse-response.ts';
 import type { GithubCall, GithubResponse, GithubSend } from './send.ts';
+import { parseGithubResponse } from './send.ts';
 
 /** A request relative to a repository, such as `GET /pulls/{number}`. `GET ` reads the repository itself. `/orgs/…` and `/graphql` are absolute. */
 export interface RepositoryCall {
@@ -66,4 +67,18 @@ export function repositoryApi(repository: Repository, send: GithubSend, identity
       }
     },
   };
+}
+
+const unknownOutcomeCodes: readonly Code[] = ['PROVIDER_TIMEOUT', 'PROVIDER_TRANSIENT', 'CODE_HOST'];
+
+/** If a create's response is lost or unreadable, looks for the created object instead of risking a duplicate. */
+export async function createOrFind(create: Promise<{ id: number }>, find: () => Promise<number | undefined>): Promise<{ id: number }> {
+  try {
+    return await create;
+  } catch (thrown) {
+    if (!(thrown instanceof LockkeeperError) || !unknownOutcomeCodes.includes(thrown.code)) throw thrown;
+    const id = await find();
+    if (id === undefined) throw thrown;
+    return { id };
+  }
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { orAbsent } from '../../adapters/http/absent.ts';
 import type { CheckRun, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
-import { createOrFind } from './create-or-find.ts';
+import { createOrFind } from './api.ts';
 
 const written = z.object({ id: z.int(), status: z.string(), conclusion: z.string().nullish() });
 const listed = written.extend({ name: z.string(), external_id: z.string().nullish() });

@@ -3,13 +3,11 @@ import { repositoryApi } from './api.ts';
 import { archiveOf } from './archive.ts';
 import { checkUrl, repositoryUrl, upsertCheck } from './checks.ts';
 import { commentOf, upsertComment } from './comments.ts';
-import { fileAt } from './contents.ts';
 import { appDeliveries } from './deliveries.ts';
-import { ancestryOf, branchTip, defaultTip, mergeBaseOf } from './history.ts';
 import { type GithubCredentials, githubIdentity } from './identity.ts';
 import { githubIssues } from './issues.ts';
 import { openPullRequests, pullRequestAt, pullRequestMergedAs, pullRequestsWithHead } from './pull-requests.ts';
-import { repositoryAt } from './repository.ts';
+import { ancestryOf, branchTip, defaultTip, fileAt, mergeBaseOf, repositoryAt } from './repository.ts';
 import { type GithubTransport, githubSend } from './send.ts';
 import { authorsOf, inTeam, isPerson, permissionOf } from './users.ts';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { orAbsent } from '../../adapters/http/absent.ts';
 import type { Comment } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
-import { createOrFind } from './create-or-find.ts';
+import { createOrFind } from './api.ts';
 import type { Author } from './identity.ts';
 
 const commentResponse = z.object({ id: z.int(), body: z.string().nullish(), user: z.object({ login: z.string(), type: z.string() }).nullable() });

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Delivery, HostDeliveries } from '../../ports/code-host.ts';
 import { type AppKey, sendAsApp } from './as-app.ts';
-import { parseGithubResponse } from './parse-response.ts';
 import type { GithubResponse, GithubSend } from './send.ts';
+import { parseGithubResponse } from './send.ts';
 
 /** https://docs.github.com/en/rest/apps/webhooks#list-deliveries-for-an-app-webhook */
 const page = z.array(

@@ -1,9 +1,13 @@
 import { Octokit } from '@octokit/core';
+import type { z } from 'zod';
 import { errorText } from '../../adapters/http/error-text.ts';
-import { nextStep, type RetryPolicy } from '../../adapters/http/retry.ts';
+import { parseResponse } from '../../adapters/http/parse-response.ts';
+import type { RetryPolicy } from '../../adapters/http/retry.ts';
+import { nextStep } from '../../adapters/http/retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { describeFailedCall, type FailedCall, failedCall } from './failed-call.ts';
+import type { FailedCall } from './failed-call.ts';
+import { describeFailedCall, failedCall } from './failed-call.ts';
 import { ResponseTooLarge, readBytes } from './read-bytes.ts';
 
 /** A GitHub request in Octokit's format. Parameters not used in the route go into the query or body. */
@@ -122,4 +126,15 @@ export function githubSend(transport: GithubTransport): GithubSend {
       await transport.clock.sleep(next.ms);
     }
   };
+}
+
+/** @throws LockkeeperError CODE_HOST if the response does not match the schema. */
+export function parseGithubResponse<T>(response: GithubResponse, shape: z.ZodType<T>, route: string): T {
+  const read = parseResponse(Buffer.from(response.bytes).toString('utf8'), shape);
+  if (read.ok) return read.value;
+  throw new LockkeeperError({
+    code: 'CODE_HOST',
+    message: `GitHub returned an invalid response to ${route}: ${read.wrong}.`,
+    details: { host: 'github', route },
+  });
 }

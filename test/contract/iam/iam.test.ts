@@ -20,7 +20,7 @@ const hastyJob = fileURLToPath(new URL('./hasty-job.fixture.ts', import.meta.url
 
 /** Emulators do not enforce IAM, so this records every call and evaluates it against the template's roles. */
 let folder: string;
-let stage: EmulatorHarness;
+let harness: EmulatorHarness;
 let recorder: Recorder;
 let grants: Grant[];
 let calls: AwsCall[];
@@ -29,11 +29,11 @@ beforeAll(async () => {
   recorder = await openRecorder([...entries, 'plan-job', 'apply-job']);
   folder = mkdtempSync(join(tmpdir(), 'lockkeeper-iam-'));
   const tool = recordedTool(folder, stackPlay);
-  stage = await openEmulatorHarness({ template: throughRecorder, toolPath: `${tool.bin}:${process.env['PATH']}`, toolProgram: hastyJob });
-  recorder.sendTo(stage.stack.environment);
-  await drive(stage);
-  await driveStacks(stage, tool);
-  const named = { template: stage.template, physical: (id: string) => stage.stack.physical(id) };
+  harness = await openEmulatorHarness({ template: throughRecorder, toolPath: `${tool.bin}:${process.env['PATH']}`, toolProgram: hastyJob });
+  recorder.sendTo(harness.stack.environment);
+  await drive(harness);
+  await driveStacks(harness, tool);
+  const named = { template: harness.template, physical: (id: string) => harness.stack.physical(id) };
   grants = grantsOf(named);
   const machines = stateMachinesOf(named);
   const all = [...recorder.requests().flatMap((request) => callsOf(request, machines)), ...callsOfPlatform(named)];
@@ -41,7 +41,7 @@ beforeAll(async () => {
   calls = [...new Map(all.map((call) => [JSON.stringify(call), call])).values()];
 }, 420_000);
 afterAll(async () => {
-  await stage?.stop();
+  await harness?.stop();
   rmSync(folder, { recursive: true, force: true });
   await recorder?.stop();
 });

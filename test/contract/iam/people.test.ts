@@ -34,7 +34,7 @@ import { openRecorder, type Recorder } from './recorder.ts';
 const people = ['reader', 'operator', 'approver'] as const;
 const stackName = 'Lockkeeper';
 
-let stage: EmulatorHarness;
+let harness: EmulatorHarness;
 let recorder: Recorder;
 let grants: Grant[];
 let calls: AwsCall[];
@@ -44,8 +44,8 @@ let showMissing: () => Promise<unknown>;
 
 beforeAll(async () => {
   recorder = await openRecorder(people, (request) => callsOf(request).every((call) => judge(grants, call).allowed));
-  stage = await openEmulatorHarness();
-  recorder.sendTo({ ...stage.stack.environment, AWS_ENDPOINT_URL_EXECUTE_API: stage.stack.httpUrl });
+  harness = await openEmulatorHarness();
+  recorder.sendTo({ ...harness.stack.environment, AWS_ENDPOINT_URL_EXECUTE_API: harness.stack.httpUrl });
   grants = people.flatMap(grantsFor);
   await looks();
   await asks();
@@ -54,7 +54,7 @@ beforeAll(async () => {
   calls = [...recorder.requests().flatMap((request) => callsOf(request)), ...people.map((caller) => ({ caller, ...described }))];
 });
 afterAll(async () => {
-  await stage?.stop();
+  await harness?.stop();
   await recorder?.stop();
 });
 
@@ -87,12 +87,12 @@ describe('user access to AWS through --stack', () => {
   });
 
   it('is logged under the signer, regardless of the identity the CLI claims', async () => {
-    const events = (await readLog(stage, decidedRun.id)).map(({ event, detail }) => `${event} ${detail}`);
+    const events = (await readLog(harness, decidedRun.id)).map(({ event, detail }) => `${event} ${detail}`);
     expect(events).toEqual(expect.arrayContaining(['decided approve by robin', 'withdrawn by robin']));
   });
 
   it.each(['run', 'decide'])('is refused on /cli/%s without a signature', async (route) => {
-    const response = await fetch(`${stage.stack.outputs['CliApiUrl']}/${route}`, { method: 'POST', body: '{}' });
+    const response = await fetch(`${harness.stack.outputs['CliApiUrl']}/${route}`, { method: 'POST', body: '{}' });
     expect([response.status, await response.json()]).toEqual([403, { message: 'Forbidden' }]);
   });
 
@@ -106,19 +106,19 @@ describe('user access to AWS through --stack', () => {
   });
 });
 
-const tableName = (): string => String(stage.stack.outputs['TableName']);
+const tableName = (): string => String(harness.stack.outputs['TableName']);
 
 /** Opens the installation as the CLI does, recording requests per caller. */
 async function stackFor(caller: (typeof people)[number]): Promise<DeployedStack> {
   const endpoints = recorder.variablesOf(caller);
-  const outputs = { ...stage.stack.outputs, CliApiUrl: `${endpoints['AWS_ENDPOINT_URL_EXECUTE_API']}/cli` };
-  return stackOf(stackName, outputs, { ...(await signedIn(stage, caller)), ...endpoints });
+  const outputs = { ...harness.stack.outputs, CliApiUrl: `${endpoints['AWS_ENDPOINT_URL_EXECUTE_API']}/cli` };
+  return stackOf(stackName, outputs, { ...(await signedIn(harness, caller)), ...endpoints });
 }
 
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
 
 async function looks(): Promise<void> {
-  const { pull, run } = await openAndRun(stage, 'looked-at', chain('looked-at'));
+  const { pull, run } = await openAndRun(harness, 'looked-at', chain('looked-at'));
   const { store } = await stackFor('reader');
   const repository = await knownRepository(store.table, demo.owner, demo.repository);
   if (!repository) throw new Error('the stack does not know the repository by its name');
@@ -139,7 +139,7 @@ async function asks(): Promise<void> {
   const stack = await stackFor('operator');
   const { store } = stack;
   const branch = 'asked-for';
-  const { sha } = stage.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': planOf('') } });
+  const { sha } = harness.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': planOf('') } });
   const asked = { owner: demo.owner, name: demo.repository, path: 'release.plan.yaml', environment: 'preview', branch, commit: sha, reconcile: false };
   const command = await sendCommand(stack, { ...asked, intent: 'plan' });
   const id = await startedRun(store, command, patience);
@@ -148,10 +148,10 @@ async function asks(): Promise<void> {
 
 async function decides(): Promise<void> {
   const production = { required: 2, approvers: [{ github: 'robin', aws: roleOf('approver') }, { github: 'alex' }] };
-  stage.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
-  const pull = openPull(stage, 'decided', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: first } }\n'));
-  await deliverPull(stage, pull, 'opened');
-  const run = await stage.runOf(pull.sha, ({ phase }: Run) => phase === 'awaiting');
+  harness.sim.control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) } });
+  const pull = openPull(harness, 'decided', planOf('  - { id: live, adapter: vercel, op: env, target: production, values: { LIVE_MODE: first } }\n'));
+  await deliverPull(harness, pull, 'opened');
+  const run = await harness.runOf(pull.sha, ({ phase }: Run) => phase === 'awaiting');
   const stack = await stackFor('approver');
   const { store } = stack;
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
@@ -179,7 +179,7 @@ interface Statement {
 function policyUnder(heading: string): readonly Statement[] {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/guides/deploy.md'), 'utf8');
   const [, text] = new RegExp(`### ${heading}\\n[\\s\\S]*?\`\`\`json\\n([\\s\\S]*?)\`\`\``).exec(page) ?? [];
-  const { outputs } = stage.stack;
+  const { outputs } = harness.stack;
   const names = { TABLE: tableName(), BUCKET: String(outputs['BucketName']), API_ID: apiId, STACK: stackName, REGION: region, ACCOUNT: account };
   const filled = Object.entries(names).reduce((json, [word, name]) => json.replaceAll(new RegExp(`\\b${word}\\b`, 'g'), name), String(text));
   return (JSON.parse(filled) as { Statement: Statement[] }).Statement;

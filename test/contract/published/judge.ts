@@ -1,12 +1,12 @@
 import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
 
 /** Spec violations of a request or response, or `unchecked` if the spec does not cover it. */
-export type Judgement = readonly string[] | 'unchecked';
+export type Validation = readonly string[] | 'unchecked';
 
 /** Validates traffic against one provider's spec. */
-export interface Judge {
-  request(request: Incoming): Judgement;
-  answer(request: Incoming, answer: Answer): Judgement;
+export interface SpecValidator {
+  request(request: Incoming): Validation;
+  answer(request: Incoming, answer: Answer): Validation;
 }
 
 /** The matched operation and its path parameters. */

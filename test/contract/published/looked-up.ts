@@ -7,7 +7,7 @@ import { appDeliveries } from '../../../shared/platform/github/deliveries.ts';
 import { githubSend } from '../../../shared/platform/github/send.ts';
 
 /** Exercises GitHub requests that a basic run does not send: App settings, deliveries, approvers, comments, the dashboard and source archives. */
-export async function lookedUp(baseUrl: string, comment: number, mergeCommit: string): Promise<void> {
+export async function sendGithubRequests(baseUrl: string, comment: number, mergeCommit: string): Promise<void> {
   const { privateKey } = generateKeyPairSync('rsa', {
     modulusLength: 2048,
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },

@@ -1,10 +1,10 @@
 import { type Answered, check, type Description, type Operation, type Parameter, resolve, type Schema } from '../../../infra/simulator/published/conform.ts';
 import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
-import { type Judge, type Judgement, type Place, placeOf } from './judge.ts';
-import { strangers } from './strangers.ts';
+import { type Place, placeOf, type SpecValidator, type Validation } from './judge.ts';
+import { unknownFields } from './strangers.ts';
 
 /** Builds a validator from an OpenAPI 3.0 spec. */
-export function openapiJudge(document: Description): Judge {
+export function openapiValidator(document: Description): SpecValidator {
   const operations = Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ method: method.toUpperCase(), path, operation })),
   );
@@ -50,16 +50,16 @@ function body(document: Description, { requestBody }: Operation, request: Incomi
   if (request.text === '') return required ? ['$: no body where one is required'] : [];
   const schema = content?.['application/json']?.schema;
   if (schema === undefined || request.body === undefined) return ['$: no JSON'];
-  return [...check(document, schema, request.body, '$'), ...strangers(document, [schema], request.body)];
+  return [...check(document, schema, request.body, '$'), ...unknownFields(document, [schema], request.body)];
 }
 
 /** Raw bytes and errors without a schema cannot be validated. */
-function answered(document: Description, operation: Operation, answer: Answer): Judgement {
+function answered(document: Description, operation: Operation, answer: Answer): Validation {
   const published = operation.responses[String(answer.status)];
   if (published === undefined) return answer.status < 400 ? [`status ${answer.status}: not published`] : 'unchecked';
   const { content } = published.$ref === undefined ? published : (resolve(document, published.$ref) as Answered);
   const schema = content?.['application/json']?.schema;
   if (answer.raw !== undefined || (schema === undefined && answer.status >= 400)) return 'unchecked';
   if (schema === undefined) return answer.body === undefined ? [] : ['$: a body where none is published'];
-  return [...check(document, schema, answer.body, '$'), ...strangers(document, [schema], answer.body)];
+  return [...check(document, schema, answer.body, '$'), ...unknownFields(document, [schema], answer.body)];
 }

@@ -5,32 +5,32 @@ import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { type EmulatorHarness, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { drive } from '../drive.ts';
 import { meant, notDriven, unpublished } from './assumptions.ts';
-import { lookedUp } from './looked-up.ts';
-import { judgesOf, type Verdict, verdictOf } from './record.ts';
+import { sendGithubRequests } from './looked-up.ts';
+import { loadValidators, type Verdict, verdictOf } from './record.ts';
 import { sentRoutes, undriven } from './sent-routes.ts';
 
 /** Validates traffic between adapters and simulators against the providers' specs. */
 const exchanges: Exchange[] = [];
 let sim: Sim;
-let stage: EmulatorHarness;
+let harness: EmulatorHarness;
 let verdict: Verdict;
 /** Requests in the source that the workload never sent. */
 let left: string[];
 
 beforeAll(async () => {
   sim = await startSim({ watch: (exchange) => void exchanges.push(exchange) });
-  stage = await openEmulatorHarness({ sim });
-  await drive(stage);
+  harness = await openEmulatorHarness({ sim });
+  await drive(harness);
   const [comment] = sim.state().github.repositories[0]?.comments ?? [];
   sim.control.edit('github.push', { branch: 'looked-up', files: { 'notes.txt': 'merged' } });
   const merged = sim.control.edit('github.merge', { number: sim.control.edit('github.open', { branch: 'looked-up' }).number });
-  await lookedUp(sim.urls.github, Number(comment?.id), merged.sha);
-  verdict = verdictOf(exchanges, await judgesOf());
+  await sendGithubRequests(sim.urls.github, Number(comment?.id), merged.sha);
+  verdict = verdictOf(exchanges, await loadValidators());
   left = undriven(sentRoutes(), exchanges);
   console.info(counted(verdict, left));
 });
 afterAll(async () => {
-  await stage?.stop();
+  await harness?.stop();
   await sim?.stop();
 });
 

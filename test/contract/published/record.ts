@@ -3,9 +3,9 @@ import { description } from '../../../infra/simulator/published/conform.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { route } from '../../../infra/simulator/wire/router.ts';
 import type { Provider } from '../../../infra/simulator/wire/rule.ts';
-import type { Judge } from './judge.ts';
-import { openapiJudge } from './openapi.ts';
-import { vercelJudge } from './vercel.ts';
+import type { SpecValidator } from './judge.ts';
+import { openapiValidator } from './openapi.ts';
+import { vercelValidator } from './vercel.ts';
 
 /** Validation results for recorded exchanges. */
 export interface Verdict {
@@ -17,19 +17,19 @@ export interface Verdict {
   readonly unchecked: readonly string[];
 }
 
-export async function judgesOf(): Promise<Readonly<Record<Provider, Judge>>> {
+export async function loadValidators(): Promise<Readonly<Record<Provider, SpecValidator>>> {
   return {
-    github: openapiJudge(description('github')),
-    neon: openapiJudge(description('neon')),
-    clerk: openapiJudge(description('clerk')),
-    vercel: await vercelJudge(),
+    github: openapiValidator(description('github')),
+    neon: openapiValidator(description('neon')),
+    clerk: openapiValidator(description('clerk')),
+    vercel: await vercelValidator(),
     // Slack and the generic API have no current spec.
     slack: { request: () => 'unchecked', answer: () => 'unchecked' },
     rest: { request: () => 'unchecked', answer: () => 'unchecked' },
   };
 }
 
-export function verdictOf(exchanges: readonly Exchange[], judges: Readonly<Record<Provider, Judge>>): Verdict {
+export function verdictOf(exchanges: readonly Exchange[], judges: Readonly<Record<Provider, SpecValidator>>): Verdict {
   const departures = new Set<string>();
   const unchecked = new Set<string>();
   let answers = 0;

@@ -1,18 +1,18 @@
 import { type Description, resolve, type Schema } from '../../../infra/simulator/published/conform.ts';
 
 /** Lists fields that the schema does not declare. JSON Schema allows them by default, but here they indicate a deviation from the spec. */
-export function strangers(document: Description, schemas: readonly Schema[], value: unknown, at = '$'): string[] {
+export function unknownFields(document: Description, schemas: readonly Schema[], value: unknown, at = '$'): string[] {
   const parts = schemas.flatMap((schema) => partsOf(document, schema));
   if (Array.isArray(value)) {
     const items = parts.flatMap((part) => part.items ?? []);
-    return items.length === 0 ? [] : value.flatMap((item, index) => strangers(document, items, item, `${at}[${index}]`));
+    return items.length === 0 ? [] : value.flatMap((item, index) => unknownFields(document, items, item, `${at}[${index}]`));
   }
   if (typeof value !== 'object' || value === null || parts.every((part) => part.properties === undefined)) return [];
   const open = parts.some((part) => part.additionalProperties === true || typeof part.additionalProperties === 'object');
   return Object.entries(value).flatMap(([name, member]) => {
     const known = parts.flatMap((part) => part.properties?.[name] ?? []);
     if (known.length === 0) return open ? [] : [`${at}.${name}: not published`];
-    return strangers(document, known, member, `${at}.${name}`);
+    return unknownFields(document, known, member, `${at}.${name}`);
   });
 }
 

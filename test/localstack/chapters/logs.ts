@@ -1,4 +1,4 @@
-import { runEndedLine, sweptLine } from '../../../infra/alarms.ts';
+import { runEndedLine, sweptLine } from '../../../infra/constructs/alarms.ts';
 import type { Chapter } from '../../e2e/demo/chapter.ts';
 import { check } from '../../e2e/demo/chapter.ts';
 import { leaksIn } from '../../e2e/demo/leaks.ts';

@@ -8,11 +8,9 @@ import { sha256 } from '../../params/digest.ts';
 import { noResource } from '../../params/no-resource.ts';
 import { invalid } from '../../params/param.ts';
 import { literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';
-import { apiOf, identityOf, provider, providerFor, writesEnvironment } from '../api-block.ts';
-import { connection, credentialsFor } from '../auth.ts';
+import { apiOf, connection, credentialsFor, identityOf, provider, providerFor, writesEnvironment } from '../api-block.ts';
 import { keepsType } from '../keeps-type.ts';
-import { displayPath, expandPath } from '../placeholders.ts';
-import { variablesOf } from '../variables.ts';
+import { displayPath, expandPath, variablesOf } from '../placeholders.ts';
 import { params, validateActionParams } from './params.ts';
 
 type Method = 'POST' | 'PUT' | 'PATCH' | 'DELETE';

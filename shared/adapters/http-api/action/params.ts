@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { LockkeeperError } from '../../../errors/error.ts';
 import { isKeep, type Params, type PlanValue } from '../../../model/config/plan.ts';
 import { secretsIn } from '../../../plan/references.ts';
+import { invalid } from '../../params/param.ts';
 import { valueTree } from '../../params/value-tree.ts';
 import { apiName, checkPlaceholders, contentType, path, variables } from '../resource/params.ts';
 
@@ -53,5 +53,3 @@ function hasKeep(value: PlanValue): boolean {
   if (isKeep(value)) return true;
   return typeof value === 'object' && value !== null && Object.values(value).some((inside) => hasKeep(inside as PlanValue));
 }
-
-const invalid = (message: string): LockkeeperError => new LockkeeperError({ code: 'PARAM_INVALID', message });

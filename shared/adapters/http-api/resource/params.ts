@@ -9,7 +9,7 @@ import { isField } from '../pointer.ts';
 
 export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
 export const field = z.string().refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
-const fieldName = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
+export const fieldName = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
 export const contentType = z.string().regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
 export const apiName = z.string().min(1).meta({ description: 'Name of an API under `providers.http`.' });
 export const variables = z

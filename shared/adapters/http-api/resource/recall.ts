@@ -33,7 +33,7 @@ export function recallOf(stored: Recall | undefined, key: string): ResourceRecal
 }
 
 /** Drops undefined properties for storage. */
-export const asRecall = (recall: ResourceRecall): Recall => JSON.parse(JSON.stringify(recall)) as Recall;
+export const asRecall = (recall: object): Recall => JSON.parse(JSON.stringify(recall)) as Recall;
 
 /** Hashes the managed fields only. */
 export const hashOf = (fields: readonly string[], valueIn: (field: string) => unknown): string =>

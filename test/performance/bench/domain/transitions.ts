@@ -1,5 +1,5 @@
 import { controlMessage } from '../../../../events/control-message.ts';
-import { approvalStates } from '../../../../infra/approval-states.ts';
+import { approvalStates } from '../../../../infra/constructs/approval-states.ts';
 import { readDefinition } from '../../../../infra/local/states/definition.ts';
 import { createMachines } from '../../../../infra/local/states/machines.ts';
 import type { StateMachine } from '../../../../shared/ports/state-machine.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { controlMessage } from '../events/control-message.ts';
-import { actionsOf, idOf, ofType, propertiesOf } from '../test/support/template/reading.ts';
-import { transformed } from './local/events/transformed.ts';
-import { synthesizeTemplate } from './template.ts';
-import { awsTiming } from './timing.ts';
+import { controlMessage } from '../../events/control-message.ts';
+import { actionsOf, idOf, ofType, propertiesOf } from '../../test/support/template/reading.ts';
+import { transformed } from '../local/events/transformed.ts';
+import { synthesizeTemplate } from '../template.ts';
+import { awsTiming } from '../timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 const bucket = idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket');

@@ -2,12 +2,12 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { functionOf, ofType } from '../test/support/template/reading.ts';
+import { functionOf, ofType } from '../../test/support/template/reading.ts';
+import { synthesizeTemplate } from '../template.ts';
+import { awsTiming, visibilityOf } from '../timing.ts';
 import { brokenGlassLine, clickFailedLine, runEndedLine, sweptLine } from './alarms.ts';
-import { synthesizeTemplate } from './template.ts';
-import { awsTiming, visibilityOf } from './timing.ts';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '../..');
 const template = synthesizeTemplate({ timing: awsTiming });
 
 interface AlarmProperties {

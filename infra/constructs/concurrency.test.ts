@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { kindsByType } from './local/resources/kinds.ts';
-import type { Place } from './local/template/place.ts';
-import { modelOf } from './local/template/stack-model.ts';
-import { templateSchema } from './local/template/template.ts';
-import { synthesizeTemplate } from './template.ts';
-import { awsTiming } from './timing.ts';
+import { kindsByType } from '../local/resources/kinds.ts';
+import type { Place } from '../local/template/place.ts';
+import { modelOf } from '../local/template/stack-model.ts';
+import { templateSchema } from '../local/template/template.ts';
+import { synthesizeTemplate } from '../template.ts';
+import { awsTiming } from '../timing.ts';
 
 const template = templateSchema.parse(synthesizeTemplate({ timing: awsTiming }));
 

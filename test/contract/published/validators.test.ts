@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Incoming } from '../../../infra/simulator/wire/answer.ts';
-import { judgesOf, verdictOf } from './record.ts';
+import { loadValidators, verdictOf } from './record.ts';
 
-const judges = await judgesOf();
+const judges = await loadValidators();
 const request = (method: string, url: string, body?: unknown): Incoming => {
   const { pathname, searchParams } = new URL(url, 'http://sim');
   const text = body === undefined ? '' : JSON.stringify(body);

@@ -6,7 +6,7 @@ import { HttpLambdaIntegration } from 'aws-cdk-lib/aws-apigatewayv2-integrations
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
-import { cliRoutes } from '../events/cli-request.ts';
+import { cliRoutes } from '../../events/cli-request.ts';
 
 /** Requests per second, and burst size. Caps the cost of a flood of unsigned requests. */
 const throttle = { rateLimit: 50, burstLimit: 100 };

@@ -1,14 +1,14 @@
 import { StateMachine } from 'aws-local-stepfunctions';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { controlMessage } from '../events/control-message.ts';
-import { idOf, propertiesOf } from '../test/support/template/reading.ts';
-import { definitionProblems } from '../test/support/template/states-language.ts';
-import { kindsByType } from './local/resources/kinds.ts';
-import { modelOf } from './local/template/stack-model.ts';
-import { templateSchema } from './local/template/template.ts';
-import { synthesizeTemplate } from './template.ts';
-import { awsTiming } from './timing.ts';
+import { controlMessage } from '../../events/control-message.ts';
+import { idOf, propertiesOf } from '../../test/support/template/reading.ts';
+import { definitionProblems } from '../../test/support/template/states-language.ts';
+import { kindsByType } from '../local/resources/kinds.ts';
+import { modelOf } from '../local/template/stack-model.ts';
+import { templateSchema } from '../local/template/template.ts';
+import { synthesizeTemplate } from '../template.ts';
+import { awsTiming } from '../timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 const machineId = idOf(template, 'AWS::StepFunctions::StateMachine', 'ApprovalsStateMachine');

@@ -29,7 +29,7 @@ export interface EntryFunctionProps {
 }
 
 /** Output directory of the function bundles. */
-export const bundles = join(import.meta.dirname, '..', 'dist', 'functions');
+export const bundles = join(import.meta.dirname, '../../dist/functions');
 
 /** A Lambda function with its own least-privilege role and log group. */
 export class EntryFunction extends Construct {
