@@ -7,13 +7,10 @@ import { type Suite, suiteOf, testFiles } from './test/suites.ts';
 
 const coverage = process.argv.includes('--coverage');
 
-/**
- * Every process that a test starts reads hundreds of sources, strips their types and compiles them: Node.js keeps that for the next one, by
- * content. Not where lines are counted, which compiled code tells less exactly.
- */
+// Child processes share a compile cache to start faster. It is off for coverage, which cached code makes less precise.
 if (!coverage) process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules', '.cache', 'node');
 
-/** What the package exports, as it lies in the sources. */
+/** Maps the package's exports to their source files. */
 const published = [
   { find: /^lockkeeper\/adapter$/, replacement: join(import.meta.dirname, 'shared/adapters/kit.ts') },
   { find: /^lockkeeper\/adapter\/contract$/, replacement: join(import.meta.dirname, 'infra/adapter-testing/kit.ts') },

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunRequest } from '../../events/cli-request.ts';
+import { controlFormat } from '../../events/control-message.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { absent } from '../../shared/ports/condition.ts';
 import { runLifetime } from '../../shared/store/runs/run-log.ts';
@@ -27,6 +28,6 @@ export async function recordCommand(ports: CliApiPorts, { requestId, owner, name
   const written = await write(ports, commandKey(id), { put }, absent);
   if (!written.won && !isDeepStrictEqual(written.found, { ...written.found, ...command }))
     throw new LockkeeperError({ code: 'USAGE', message: `Request id ${requestId} was already used for another command.`, hint: 'Run the command again.' });
-  await ports.queues.control({ format: 1, run: id, group: repository.id });
+  await ports.queues.control({ format: controlFormat.wake, run: id, group: repository.id });
   return { command: id };
 }

@@ -1,3 +1,4 @@
+import { controlFormat } from '../../events/control-message.ts';
 import type { InboundEvent } from '../../events/inbound-event.ts';
 import { runKey } from '../../shared/table/keys.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';
@@ -19,6 +20,6 @@ export async function recordAndQueue(ports: RecordPorts, deliveryId: string, eve
   const recorded = { status: 'recorded', receivedAt, since: receivedAt, writeId: ports.ids.fresh(), ttl } as const;
   const intake: InboundEvent = { kind: 'intake', id, source: 'github', deliveryId, ...event, ...recorded };
   await putOnce(ports.table, runKey(id), intake);
-  await ports.queues.control({ format: 1, run: id, group: event.repository.id });
+  await ports.queues.control({ format: controlFormat.wake, run: id, group: event.repository.id });
   return id;
 }

@@ -1,7 +1,8 @@
+import { controlFormat } from '../../events/control-message.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';
 
 /** Asks the controller to clean up after closed pull requests and deleted branches. This function has no GitHub access. */
 export async function requestNightlyCleanup(ports: Pick<BasePorts, 'queues'>) {
-  await ports.queues.control({ format: 4, look: 'left', group: 'schedule' });
+  await ports.queues.control({ format: controlFormat.cleanUp, look: 'left', group: 'schedule' });
   return { asked: 'clean-up' };
 }

@@ -1,3 +1,4 @@
+import { controlFormat } from '../../events/control-message.ts';
 import { sweep } from '../../shared/dispatch/sweep.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';
 import { oldestApprovalRequestSeconds } from '../../shared/store/approvals/oldest-request.ts';
@@ -9,6 +10,6 @@ export async function runPeriodicTasks(ports: BasePorts, scheduledAt: number = p
   // infra/constructs/alarms.ts matches this log message.
   ports.log.info('swept', { ...swept, oldestQuestionSeconds: await oldestApprovalRequestSeconds(ports) });
   // The controller polls GitHub after the sweep, so a slow GitHub cannot delay the schedule.
-  await ports.queues.control({ format: 3, look: 'lost', group: 'schedule' });
+  await ports.queues.control({ format: controlFormat.missedEvents, look: 'lost', group: 'schedule' });
   return swept;
 }

@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
 /** Maximum difference between the request timestamp and now. Limits replay attacks. */
-export const WINDOW_MS = 5 * 60_000;
+const WINDOW_MS = 5 * 60_000;
 
 /** The timestamp is in epoch seconds. The signature covers the timestamp and the body. */
 export interface SignedHeaders {

@@ -26,7 +26,7 @@ const drivers: Readonly<Record<Tool, DriverFactory>> = {
   pulumi: pulumiDriver,
 };
 
-export const createDriver = (job: DriverContext): ToolDriver => drivers[job.work.tool](job);
+const createDriver = (job: DriverContext): ToolDriver => drivers[job.work.tool](job);
 
 export interface JobRuntime {
   readonly folder: PrivateFolder;

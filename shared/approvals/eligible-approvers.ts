@@ -54,16 +54,16 @@ export async function loadEnvironmentApprovers(
   const verified = people.flatMap(({ through, principal }) => (through === 'aws' && principal !== undefined ? (behind(principal) ?? []) : []));
   const logins = lowered([...onHost, ...verified]);
   const approvers = await Promise.all(environments.map((environment) => loadApproverList(ports, policy, repository, environment, logins)));
-  const asked = approvers.includes(undefined) ? logins : lowered(onHost);
+  const loginsToCheck = approvers.includes(undefined) ? logins : lowered(onHost);
   const permissions = new Map<string, Permission>();
-  for (const login of asked) permissions.set(login, await ports.codeHost.permission(repository, login));
+  for (const login of loginsToCheck) permissions.set(login, await ports.codeHost.permission(repository, login));
   const persons = new Set<string>();
   for (const login of lowered(onHost)) if (await ports.codeHost.isPerson(repository, login)) persons.add(login);
   return { stack: ports.stack, approvers, ...quorumOf(policy, environments), personBehind: behind, personInSlack: inSlack, permissions, people: persons };
 }
 
 /** Returns an environment's listed approvers, with current team membership for `logins`. Undefined if policy has no list. */
-export async function loadApproverList(
+async function loadApproverList(
   { codeHost }: { readonly codeHost: Pick<CodeHost, 'inTeam'> },
   policy: Policy,
   repository: Repository,

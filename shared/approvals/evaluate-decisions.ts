@@ -99,7 +99,7 @@ function describeApprovers(approvers: EligibleApprovers['approvers']): string {
 const namesOf = ({ logins, teams = [] }: ApproverList): string[] => [...logins, ...teams.map((team) => `team ${team.name}`)];
 
 /** Checks a login against an approver list. Without a list, requires the maintain or admin role. */
-export function checkApprover(listed: ApproverList | undefined, name: string, { permissions }: Pick<EligibleApprovers, 'permissions'>): Eligibility {
+function checkApprover(listed: ApproverList | undefined, name: string, { permissions }: Pick<EligibleApprovers, 'permissions'>): Eligibility {
   if (listed === undefined) {
     // mutation-point: approvers.role
     if (maintains.has(permissions.get(name.toLowerCase()))) return { allowed: true };

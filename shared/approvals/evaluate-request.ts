@@ -28,8 +28,8 @@ export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecis
  */
 export async function evaluateApprovalRequest(ports: Ports, run: Run, policy?: Policy): Promise<DecisionOutcome> {
   const question = { ...approvalRequestOf(run), run: run.id };
-  const answers = await readDecisions(ports.table, question);
-  const decisions = ports.codeHost.unverified ? breakGlassDecisions(answers) : answers;
+  const recordedDecisions = await readDecisions(ports.table, question);
+  const decisions = ports.codeHost.unverified ? breakGlassDecisions(recordedDecisions) : recordedDecisions;
   const people = decisions.map(({ person }) => person);
   // Local decisions do not depend on policy.
   const known = policy ?? (people.some(({ through }) => through !== 'machine') ? await loadPolicyIfValid(ports, run) : policyOf());
@@ -48,9 +48,9 @@ export async function evaluateApprovalRequest(ports: Ports, run: Run, policy?: P
 }
 
 /** During a GitHub outage only AWS principals can be verified. An unverifiable rejection may prove valid later, so it blocks all approvals. */
-function breakGlassDecisions(answers: readonly Decision[]): Decision[] {
-  const blocked = answers.some(({ verdict, person, ignored }) => verdict === 'reject' && person.through !== 'aws' && ignored === undefined);
-  return answers.filter(({ verdict, person }) => person.through === 'aws' && !(blocked && verdict === 'approve'));
+function breakGlassDecisions(recordedDecisions: readonly Decision[]): Decision[] {
+  const blocked = recordedDecisions.some(({ verdict, person, ignored }) => verdict === 'reject' && person.through !== 'aws' && ignored === undefined);
+  return recordedDecisions.filter(({ verdict, person }) => person.through === 'aws' && !(blocked && verdict === 'approve'));
 }
 
 /** Explains to a user why their decision does not count, or returns undefined if it does. Stores nothing. */

@@ -1,5 +1,6 @@
 import { LockkeeperError } from '../errors/error.ts';
 import type { Person } from '../model/approval/decision.ts';
+import { phaseLabels } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import type { BasePorts } from '../runtime/ports.ts';
 import { type WithdrawalCutoff, withdrawDecision } from '../store/approvals/decision.ts';
@@ -56,7 +57,7 @@ export async function withdrawFrom(
     throw new LockkeeperError({ code: 'TOO_LATE', message, hint: 'Repeat the withdraw command to withdraw the newer decision.' });
   }
   if (outcome === 'honoured') {
-    const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? run.phase}.`;
+    const message = `It is too late to withdraw your decision on plan ${plan}: run ${short} is ${run.outcome ?? phaseLabels[run.phase]}.`;
     throw new LockkeeperError({ code: 'TOO_LATE', message, hint: `Run \`lockkeeper cancel ${short}\` to stop the run before its next write.` });
   }
   await queueStep(ports, run);

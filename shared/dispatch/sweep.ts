@@ -1,3 +1,4 @@
+import { controlFormat } from '../../events/control-message.ts';
 import { sweepDashboards } from '../reporting/dashboard/sweep-dashboards.ts';
 import type { WorkerPorts } from '../runtime/ports.ts';
 
@@ -22,7 +23,8 @@ export async function sweep(ports: Pick<WorkerPorts, 'table' | 'queues' | 'clock
   const now = ports.clock.now();
   const wake = async (status: string, before?: number): Promise<number> => {
     const items = await ports.table.list({ index: 'due', partition: status, ...(before === undefined ? {} : { atMost: new Date(before).toISOString() }) });
-    for (const item of items) await ports.queues.control({ format: 1, run: item['id'] as string, group: (item['repository'] as { id: string }).id });
+    for (const item of items)
+      await ports.queues.control({ format: controlFormat.wake, run: item['id'] as string, group: (item['repository'] as { id: string }).id });
     return items.length;
   };
   // mutation-point: sweep.stalled

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { parsePlan } from './parse.ts';
+import { draftPlan } from './parse.ts';
 import { readPlan } from './read.ts';
 import { sampleRegistry } from './sample-registry.fixture.ts';
 
@@ -227,11 +227,11 @@ changes:
   });
 
   it('never show a value', () => {
-    const { problems } = parsePlan(
+    const { problems } = draftPlan(
       withLines('  - { id: w, adapter: vercel, op: env, values: { A_KEY: hunter2hunter2, B: "(secret) hunter2hunter2", C: { secret: hunter2hunter2 } } }\n'),
       'f',
     );
-    const broken = parsePlan('version: 1\nA_KEY: "hunter2hunter2\n', 'f').problems;
+    const broken = draftPlan('version: 1\nA_KEY: "hunter2hunter2\n', 'f').problems;
 
     expect(problems).toHaveLength(3);
     expect(broken).toHaveLength(1);
@@ -239,13 +239,13 @@ changes:
   });
 
   it('are listed up to five hundred', () => {
-    const { problems } = parsePlan(`version: 1\nchanges:\n${'  - 1\n'.repeat(100_000)}`, 'f');
+    const { problems } = draftPlan(`version: 1\nchanges:\n${'  - 1\n'.repeat(100_000)}`, 'f');
 
     expect(problems).toHaveLength(500);
   });
 
   it('truncate and escape quoted names', () => {
-    const { problems } = parsePlan(`version: 1\nchanges: []\n"${'x'.repeat(500)}": 1\n"a\\u001b[31m": 1\n`, 'f');
+    const { problems } = draftPlan(`version: 1\nchanges: []\n"${'x'.repeat(500)}": 1\n"a\\u001b[31m": 1\n`, 'f');
 
     expect(problems[0]?.message.length).toBeLessThan(250);
     expect(problems[1]?.message).toContain('`a\\u001b[31m`');

@@ -33,11 +33,6 @@ export interface PlanDraft {
 }
 
 /** `file` is the name used in messages. Never throws: invalid input is reported in `problems`. */
-export function parsePlan(bytes: Uint8Array | string, file: string): PlanParseResult {
-  const { draft, problems, warnings } = draftPlan(bytes, file);
-  return problems.length === 0 && draft !== undefined ? { plan: draft, problems, warnings } : { problems, warnings };
-}
-
 export function draftPlan(bytes: Uint8Array | string, file: string, choose?: ChooseReading): PlanDraft {
   const read = readYaml(bytes, file, planFile, choose);
   if ('problems' in read) return { problems: read.problems, warnings: [] };

@@ -64,7 +64,7 @@ const noLiteral = { not: { type: ['string', 'number'], not: { type: 'string', pa
 const secretNames = { patternProperties: { [secretNamePattern.source]: { allOf: [{ $ref: '#/$defs/value' }, { ...noLiteral, items: noLiteral }] } } };
 
 /** Any parameter value. Rejects malformed value forms, unknown `${…}`, literal secrets and placeholders pasted from plan output. */
-export const planValue: z.ZodType = z
+const planValue: z.ZodType = z
   .union([
     text,
     z.number(),

@@ -174,7 +174,7 @@ export const requiresRecheck = (policy: Policy, environments: readonly string[])
     return resolveRecheck(recheck, ciOnly);
   });
 
-export const resolveRecheck = (explicit: boolean | undefined, ciOnly: boolean): boolean => explicit ?? ciOnly;
+const resolveRecheck = (explicit: boolean | undefined, ciOnly: boolean): boolean => explicit ?? ciOnly;
 
 /** Lifetime of an approval request, in milliseconds. */
 export const expiresOf = (policy: Policy, environment: string): number => environmentPolicy(policy, environment).expiresMs;

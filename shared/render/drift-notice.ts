@@ -43,8 +43,8 @@ const listed = (news: readonly NewDrift[], as: Code): string[] => [
 /** Also counts earlier drift, so that readers do not assume it was resolved. */
 function headline({ plan, environment, lines }: Findings, news: readonly NewDrift[], as: Code): string {
   const known = lines.flatMap(({ resources }) => resources).filter(({ drifted }) => drifted !== undefined).length - news.length;
-  const beside = known <= 0 ? '' : `, plus ${known} reported earlier`;
-  return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(news.length, 'resource')}${beside}`;
+  const earlierNote = known <= 0 ? '' : `, plus ${known} reported earlier`;
+  return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(news.length, 'resource')}${earlierNote}`;
 }
 
 /** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
@@ -56,7 +56,7 @@ function nextStepsText({ environment, repository }: Findings, news: readonly Lin
 }
 
 /** Lets a retried step find its comment instead of posting a duplicate. */
-export const driftNoticeMarker = (run: string): string => `<!-- lockkeeper drift: ${run} -->`;
+const driftNoticeMarker = (run: string): string => `<!-- lockkeeper drift: ${run} -->`;
 
 /** Renders one comment for all new drift in a scan. */
 export function renderDriftNotice(findings: Findings, lines: readonly LineFinding[], stack?: string): { readonly marker: string; readonly body: string } {

@@ -15,9 +15,9 @@ import { positionsIn } from './positions.ts';
 import { type ChooseReading, mapUnquoted, type Reading, Unquoted } from './unquoted.ts';
 
 /** Maximum number of values after alias expansion. */
-export const MAX_VALUES = 500_000;
+const MAX_VALUES = 500_000;
 /** Maximum number of characters after alias expansion. */
-export const MAX_CHARACTERS = 8 * 1024 * 1024;
+const MAX_CHARACTERS = 8 * 1024 * 1024;
 /** Maximum string length in UTF-16 units, based on providers' limits for one variable. */
 export const MAX_TEXT = 65_536;
 /** More problems than this usually share one cause. */

@@ -58,7 +58,7 @@ const titles: ReadonlySet<string> = new Set([
 ]);
 
 /** The public part of a diagnostic: its kind and where it is. Its text stays in the tool output. */
-export function diagnosticOf({ summary, detail: _detail, ...rest }: ToolDiagnostic): Diagnostic {
+function diagnosticOf({ summary, detail: _detail, ...rest }: ToolDiagnostic): Diagnostic {
   const kind = kinds.find(([pattern]) => pattern.test(summary))?.[1] ?? 'failed';
   return { ...rest, kind, ...(titles.has(summary) ? { title: summary } : {}) };
 }

@@ -81,7 +81,7 @@ async function planFailed({ work: { tool }, log }: DriverContext, calls: Calls, 
  *
  * @throws ToolFailed `plan-failed`
  */
-export function rejectRemoteExecution({ work }: DriverContext, { diagnostics, end }: StreamResult, planFile: string): void {
+function rejectRemoteExecution({ work }: DriverContext, { diagnostics, end }: StreamResult, planFile: string): void {
   const errors = [...diagnostics.map(({ summary }) => summary), end.end === 'exited' ? end.stderr : ''];
   const isRefused = errors.some((text) => text.includes('Saving a generated plan is currently not supported'));
   const isPointer = existsSync(planFile) && readFileSync(planFile).subarray(0, 64).includes('"remote_plan_format"');

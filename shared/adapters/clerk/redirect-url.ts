@@ -5,7 +5,7 @@ import { orAbsent } from '../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 
-export const redirectUrl = z.object({ id: z.string().min(1), url: z.string(), created_at: z.number().optional() });
+const redirectUrl = z.object({ id: z.string().min(1), url: z.string(), created_at: z.number().optional() });
 export type RedirectUrl = z.infer<typeof redirectUrl>;
 
 type Call = Pick<OpCall, 'http'>;

@@ -1,7 +1,7 @@
 /** A field is a top-level name or a JSON Pointer (RFC 6901). The empty string means the whole document, and `/` the member with an empty name. */
 
 /** Splits a field into segments: `/a/b~1c` gives `a` and `b/c`. */
-export function parsePointer(field: string): readonly string[] {
+function parsePointer(field: string): readonly string[] {
   if (field === '') return [];
   if (!field.startsWith('/')) return [field];
   return field

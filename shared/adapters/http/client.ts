@@ -12,7 +12,7 @@ import { nextStep } from './retry.ts';
 import { encodeBody } from './wire-body.ts';
 
 /** The timeout covers one attempt, including reading the body. */
-export const httpDefaults = { timeoutMs: 30_000, retries: 4, retryBaseMs: 500 } as const;
+const httpDefaults = { timeoutMs: 30_000, retries: 4, retryBaseMs: 500 } as const;
 
 /** The pause proposed to a caller that has no back-off of its own. */
 const busyPauseMs = 20_000;

@@ -1,7 +1,7 @@
 /** Schemas for the parts of Neon API v2 responses that the adapter uses. */
 import { z } from 'zod';
 
-export const branchRecord = z.object({
+const branchRecord = z.object({
   id: z.string().min(1),
   name: z.string(),
   /** Absent on the project's root branch. */
@@ -14,13 +14,13 @@ export const branchRecord = z.object({
 });
 export type BranchRecord = z.infer<typeof branchRecord>;
 
-export const endpointRecord = z.object({ id: z.string().min(1), host: z.string().min(1), type: z.string() });
+const endpointRecord = z.object({ id: z.string().min(1), host: z.string().min(1), type: z.string() });
 export type EndpointRecord = z.infer<typeof endpointRecord>;
 
-export const databaseRecord = z.object({ name: z.string().min(1), owner_name: z.string().min(1) });
+const databaseRecord = z.object({ name: z.string().min(1), owner_name: z.string().min(1) });
 export type DatabaseRecord = z.infer<typeof databaseRecord>;
 
-export const operationRecord = z.object({ branch_id: z.string().nullish(), action: z.string(), status: z.string() });
+const operationRecord = z.object({ branch_id: z.string().nullish(), action: z.string(), status: z.string() });
 export type OperationRecord = z.infer<typeof operationRecord>;
 
 export const branchPage = z.object({ branches: z.array(branchRecord), pagination: z.object({ next: z.string().nullish() }).nullish() });

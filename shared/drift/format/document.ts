@@ -35,7 +35,7 @@ export function countsOf(records: Iterable<DriftRecord>): Counts {
   return counts;
 }
 
-export const recordKey = ({ member, address, read }: Pick<DriftFields, 'member' | 'address' | 'read'>): string => JSON.stringify([member, address, read]);
+const recordKey = ({ member, address, read }: Pick<DriftFields, 'member' | 'address' | 'read'>): string => JSON.stringify([member, address, read]);
 
 /** Keeps the last record per key and sorts by member, address and read. */
 export function sortUniqueRecords(records: Iterable<DriftRecord>): DriftRecord[] {

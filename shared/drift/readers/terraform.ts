@@ -99,7 +99,7 @@ export function markState(values: JsonNode, masking: Pick<Masking, 'mark'>): voi
   markOutputs(childNode(values, 'outputs'), masking);
 }
 
-export function markOutputs(outputs: JsonNode, masking: Pick<Masking, 'mark'>): void {
+function markOutputs(outputs: JsonNode, masking: Pick<Masking, 'mark'>): void {
   for (const [, output] of membersIn(outputs)) if (childNode(output, 'sensitive').value === true) masking.mark(childNode(output, 'value').value);
 }
 

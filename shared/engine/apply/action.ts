@@ -29,7 +29,7 @@ export interface ActionEvaluation {
  * key rotation does not resend every action.
  */
 export async function evaluateAction(job: InspectContext, action: ActionOp): Promise<ActionEvaluation> {
-  const { world: ports, op, call, params } = job;
+  const { ports, op, call, params } = job;
   const [bare] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
   const change = hideSecrets(ports, bare);
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
@@ -46,7 +46,7 @@ export async function evaluateAction(job: InspectContext, action: ActionOp): Pro
 export async function applyAction(job: ApplyContext, action: ActionOp): Promise<LineResult | 'moved'> {
   const evaluation = await evaluateAction(job, action);
   const { key, label } = evaluation.change;
-  const problem = secretInKey(job.world, [evaluation.change]);
+  const problem = secretInKey(job.ports, [evaluation.change]);
   const { approved } = job.line.spec;
   if (evaluation.is === 'sent') {
     await refreshEntry(job, evaluation);
@@ -77,7 +77,7 @@ const sha256 = (text: string): string => createHash('sha256').update(text, 'utf8
 
 /** Skips the deadline check: a request that the provider accepted must always be recorded. */
 async function record(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {
-  await save(job, evaluation, { at: new Date(job.world.clock.now()).toISOString(), run: job.run.id });
+  await save(job, evaluation, { at: new Date(job.ports.clock.now()).toISOString(), run: job.run.id });
 }
 
 /** Rewrites the entry of an already sent action only if its undo request, owning line or fingerprint key changed. */
@@ -87,12 +87,12 @@ async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Pr
   const same = entry?.fingerprint && compareFingerprints(entry.fingerprint, trigger) === 'same' && JSON.stringify(ran.undo) === JSON.stringify(undo);
   if (same && !entry.orphan && !from) return;
   refuseSecretUndo(job, undo);
-  job.guard.beforeWrite(job.world.timing.storeTimeout * 2);
+  job.guard.beforeWrite(job.ports.timing.storeTimeout * 2);
   await save(job, evaluation, ran);
 }
 
 async function save(job: ApplyContext, evaluation: ActionEvaluation, ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>): Promise<void> {
-  const { world: ports, scope, tenure, run } = job;
+  const { ports, scope, tenure, run } = job;
   const { identity, change, trigger, undo, entry, from } = evaluation;
   const action = { at: ran.at, run: ran.run, ...(undo ? { undo } : {}) };
   const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: trigger, before: entry, action });
@@ -100,7 +100,7 @@ async function save(job: ApplyContext, evaluation: ActionEvaluation, ran: Pick<N
 }
 
 /** The undo request is stored unencrypted, so it must not contain a known secret, even if the op allowed it. */
-function refuseSecretUndo({ world: ports }: ApplyContext, undo: StoredRequest | undefined): void {
+function refuseSecretUndo({ ports }: ApplyContext, undo: StoredRequest | undefined): void {
   if (!undo || !ports.redactor.contains(JSON.stringify(undo))) return;
   throw new LockkeeperError({
     code: 'PARAM_INVALID',

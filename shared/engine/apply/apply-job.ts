@@ -66,7 +66,7 @@ export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, s
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   const begun = withPendingCreates(call, ledger);
   const job = {
-    world: ports,
+    ports,
     run,
     scope,
     line,
@@ -146,7 +146,7 @@ export function checkInputsReady(
 }
 
 async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: ApplyOutcome): Promise<JobOutcome> {
-  const { world: ports, run, line, op } = job;
+  const { ports, run, line, op } = job;
   if (outcome.outcome === 'later') return deferJob(job, outcome);
   if (outcome.outcome === 'moved') return markStale(job);
   const changes = shownChanges(outcome.resources);
@@ -181,12 +181,12 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
 }
 
 /** Recovers once-only outputs from an earlier round of this run for dependents that were waiting, if their fingerprints still match the ledger. */
-function reuseOnceOutputs({ world: ports, run, line, op }: ApplyContext, secrets: RunSecrets, resources: readonly EvaluatedResource[]): Outputs {
+function reuseOnceOutputs({ ports, run, line, op }: ApplyContext, secrets: RunSecrets, resources: readonly EvaluatedResource[]): Outputs {
   const { sealed } = line as RunLine;
   const carried = Object.entries(recordedOnceOutputs(resources));
   if (sealed === undefined || carried.length === 0) return {};
   const outputs = decryptLineOutputs(ports, secrets, { run: run.id, spec: line.spec, sealed });
-  const job = { world: ports, op, line };
+  const job = { ports, op, line };
   const now = fingerprintOnceOutputs(job, outputs);
   return Object.fromEntries(
     carried.flatMap(([name, of]) => (now[name] && compareFingerprints(now[name], of) === 'same' ? [[name, outputs[name] as Scalar]] : [])),
@@ -194,14 +194,14 @@ function reuseOnceOutputs({ world: ports, run, line, op }: ApplyContext, secrets
 }
 
 /** Skips a line whose changes no longer match the approval, and marks the run for replanning (P7). */
-async function markStale({ world: ports, run, line }: ApplyContext): Promise<JobOutcome> {
+async function markStale({ ports, run, line }: ApplyContext): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, 'drift');
   return planStale(`The changes to line ${line.spec.id} no longer match what was approved.`);
 }
 
 /** Requeues the job. Polling has a time limit, and a provider's request to pause is stored so that other jobs respect it too. */
 async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outcome: 'later' }>): Promise<JobOutcome> {
-  const { world: ports, line } = job;
+  const { ports, line } = job;
   if (outcome.cause === 'busy') return { later: outcome.seconds, busy: outcome.why, ...(outcome.notes ? { notes: outcome.notes } : {}) };
   if (outcome.cause === 'pause') {
     await pauseProvider(ports, line.spec, ports.clock.now() + outcome.seconds * 1000);

@@ -59,7 +59,7 @@ export async function applyLine(job: ApplyContext): Promise<ApplyOutcome> {
   const seen = await inspect(job);
   if (job.parent === undefined || seen.refusal || !seen.resources.some(isWrite)) return applyInspected(job, seen);
   const parent = { adapter: job.op.adapter, account: job.call.identity, key: job.parent };
-  return underParentLock(job.world, parent, job.attempt, async () => applyInspected(job, await inspect(job)));
+  return underParentLock(job.ports, parent, job.attempt, async () => applyInspected(job, await inspect(job)));
 }
 
 async function applyInspected(job: ApplyContext, inspection: Inspection): Promise<ApplyOutcome> {
@@ -78,7 +78,7 @@ async function applyInspected(job: ApplyContext, inspection: Inspection): Promis
 
 /** Records the drift that an acceptance covers or, when reconciling, ends the acceptance before the line is written. */
 async function updateAcceptance(job: ApplyContext, inspection: Inspection): Promise<void> {
-  const { world: ports, scope, run, line, guard } = job;
+  const { ports, scope, run, line, guard } = job;
   const ends = reconciles(run, line.spec.id);
   if (!ends && !inspection.accepted) return;
   guard.beforeWrite(ports.timing.storeTimeout);
@@ -134,10 +134,10 @@ async function inheritRenamed(job: ApplyContext, resources: readonly EvaluatedRe
 /** Claims each identity about to be written or recorded. A resource with another owner is refused if it needs a write, and otherwise returned in `relied`. */
 async function claimAll(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
   const ownedElsewhere = new Set<string>();
-  const isIdle = async (line: string) => (await readRunLine(job.world.table, job.run.id, line)) === undefined;
+  const isIdle = async (line: string) => (await readRunLine(job.ports.table, job.run.id, line)) === undefined;
   for (const resource of resources.filter(needsClaim)) {
-    job.guard.beforeWrite(job.world.timing.storeTimeout);
-    const claim = await takeClaim(job.world, resource.identity, job.scope, job.line.spec.id, isIdle);
+    job.guard.beforeWrite(job.ports.timing.storeTimeout);
+    const claim = await takeClaim(job.ports, resource.identity, job.scope, job.line.spec.id, isIdle);
     if (claim.ours) continue;
     if (!isWrite(resource)) {
       ownedElsewhere.add(resource.change.key);
@@ -210,7 +210,7 @@ async function writeAndRecord(
     resources: inspection.resources,
     outputs: { ...inspection.reading.outputs, ...applied.outputs },
     warnings: inspection.reading.warnings,
-    notes: { ...notesOf(job, writes, applied), ...rotationNote(job.world, writes), ...withheldIds(job.world, applied.resources) },
+    notes: { ...notesOf(job, writes, applied), ...rotationNote(job.ports, writes), ...withheldIds(job.ports, applied.resources) },
   };
 }
 
@@ -273,11 +273,11 @@ function creatorOf({ verdict, standing }: EvaluatedResource): Entry['createdBy']
  */
 async function handleFailure(job: ApplyContext, resources: readonly EvaluatedResource[], problem: Problem): Promise<ApplyOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
-    const at = typeof problem.details?.['at'] === 'number' ? problem.details['at'] : job.world.clock.now();
+    const at = typeof problem.details?.['at'] === 'number' ? problem.details['at'] : job.ports.clock.now();
     return {
       outcome: 'later',
       cause: problem.details?.['busy'] ? 'busy' : 'pause',
-      seconds: Math.ceil((at - job.world.clock.now()) / 1000),
+      seconds: Math.ceil((at - job.ports.clock.now()) / 1000),
       why: problem.message,
     };
   }

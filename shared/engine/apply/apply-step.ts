@@ -57,7 +57,7 @@ interface StepRecord {
 
 /** Records who completed the step, and when. */
 async function record(job: ApplyContext, evaluation: StepEvaluation, how: 'confirmed' | 'verified'): Promise<StepRecord> {
-  const { world: ports, scope, run } = job;
+  const { ports, scope, run } = job;
   const { confirmation } = evaluation;
   const used = how === 'confirmed' ? confirmation : undefined;
   const at = used?.at ?? new Date(ports.clock.now()).toISOString();
@@ -78,12 +78,12 @@ async function refreshEntry(job: ApplyContext, evaluation: StepEvaluation): Prom
 }
 
 /** Consumes a duplicate confirmation, or one left behind by a crash. */
-async function consumeLeftoverConfirmation({ world: ports, scope, run }: ApplyContext, { confirmation }: StepEvaluation): Promise<void> {
+async function consumeLeftoverConfirmation({ ports, scope, run }: ApplyContext, { confirmation }: StepEvaluation): Promise<void> {
   if (confirmation) await consumeOverride(ports, scope, run.id, confirmation);
 }
 
 async function save(job: ApplyContext, evaluation: StepEvaluation, completion: Pick<NonNullable<Entry['manual']>, 'how' | 'by' | 'at'>): Promise<void> {
-  const { world: ports, scope, tenure, run, guard } = job;
+  const { ports, scope, tenure, run, guard } = job;
   const { step, identity, entry, from, shown, change } = evaluation;
   const undo = undoOf(job, step.undo);
   const manual = {
@@ -98,4 +98,4 @@ async function save(job: ApplyContext, evaluation: StepEvaluation, completion: P
   await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
 }
 
-const undoOf = ({ world: ports }: ApplyContext, undo: string | undefined): string | undefined => (undo === undefined ? undefined : ports.redactor.mask(undo));
+const undoOf = ({ ports }: ApplyContext, undo: string | undefined): string | undefined => (undo === undefined ? undefined : ports.redactor.mask(undo));

@@ -15,7 +15,7 @@ export const inheritEntry = (job: ApplyContext, resource: EvaluatedResource, inh
 
 /** Like {@link inheritEntry}, for any identity. */
 export async function inheritIdentity(job: ApplyContext, identity: Identity, inherited: NonNullable<OwnershipState['inherited']>): Promise<LedgerLine> {
-  const { world: ports, scope, tenure, run, line, guard } = job;
+  const { ports, scope, tenure, run, line, guard } = job;
   const { claim } = inherited;
   const from = await readLedgerLine(ports.table, scope, inherited.from.line); // Reread: another entry may just have moved.
   if (!from) return job.ledger;

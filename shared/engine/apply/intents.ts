@@ -15,7 +15,7 @@ import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 
 /** Context for working on a ledger line without the plan file, as rollback, destroy and finalization do. */
 export interface LedgerContext {
-  readonly world: WorkerPorts;
+  readonly ports: WorkerPorts;
   readonly run: Run;
   readonly scope: string;
   readonly tenure: Tenure;
@@ -41,7 +41,7 @@ export async function resolveIntents(context: LedgerContext, only: (entry: Entry
 }
 
 async function resolveIntent(context: LedgerContext, intent: Entry): Promise<LedgerLine> {
-  const { world: ports, scope, ledger, guard } = context;
+  const { ports, scope, ledger, guard } = context;
   guard.beforeWrite(ports.timing.storeTimeout);
   // mutation-point: intent.take-claim
   const claim = await takeClaim(ports, intent, scope, ledger.line);
@@ -69,12 +69,12 @@ export const toLookupTarget = ({ key, id, recall }: Pick<Entry, 'key' | 'recall'
 
 /** Replaces or removes one entry. Stores `outcome` in the same write, so that it can still be reported after a crash. */
 export async function replaceEntry(
-  context: Pick<LedgerContext, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>,
   entry: Identity,
   next: Entry | undefined,
   outcome?: UndoOutcome,
 ): Promise<LedgerLine> {
-  const { world: ports, run, scope, tenure, ledger } = context;
+  const { ports, run, scope, tenure, ledger } = context;
   const wanted = identityHash(entry);
   const entries = ledger.entries.flatMap((one) => (identityHash(one) === wanted ? (next ? [next] : []) : [one]));
   return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, ...(outcome ? { told: { ...outcome, run: run.id } } : {}) });
@@ -82,10 +82,10 @@ export async function replaceEntry(
 
 /** Removes the intent of a create that the provider definitely rejected, then releases its claim. */
 export async function dropIntent(
-  context: Pick<LedgerContext, 'world' | 'run' | 'scope' | 'tenure' | 'ledger'>,
+  context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>,
   { identity }: EvaluatedResource,
 ): Promise<void> {
-  const { world: ports, scope } = context;
+  const { ports, scope } = context;
   const claim = await readClaim(ports, identity);
   const ledger = await replaceEntry(context, identity, undefined);
   if (claim?.scope === scope && claim.line === ledger.line) await dropClaim(ports, identity, claim);

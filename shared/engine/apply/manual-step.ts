@@ -44,7 +44,7 @@ export const fingerprintOfStep = (ports: Pick<WorkerPorts, 'keys'>, action: 'do'
  * is checked on every run. Changing the instructions resets the step.
  */
 export async function evaluateStep(job: InspectContext, manual: ManualOp): Promise<StepEvaluation> {
-  const { world: ports, op, call, params, scope, line } = job;
+  const { ports, op, call, params, scope, line } = job;
   const step = manual.step(params);
   refuseSecrets(ports, step);
   const [change] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
@@ -93,7 +93,7 @@ function refuseSecrets({ redactor }: Pick<WorkerPorts, 'redactor'>, { title, ins
  * a crash left the entry in both lines, `from` is returned so that the caller finishes the move.
  */
 export async function findOneTimeEntry(
-  { world: ports, run, scope, ledger }: InspectContext,
+  { ports, run, scope, ledger }: InspectContext,
   identity: Identity,
 ): Promise<{ entry: Entry | undefined; from?: LedgerLine }> {
   const wanted = identityHash(identity);

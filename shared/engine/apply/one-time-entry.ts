@@ -16,10 +16,7 @@ export interface OneTimeRecord extends Pick<Entry, 'manual' | 'action'> {
   readonly before: Entry | undefined;
 }
 
-export function buildOneTimeEntry(
-  { world: ports, op, line, run, tenure }: ApplyContext,
-  { identity, label, fingerprint, before, ...kind }: OneTimeRecord,
-): Entry {
+export function buildOneTimeEntry({ ports, op, line, run, tenure }: ApplyContext, { identity, label, fingerprint, before, ...kind }: OneTimeRecord): Entry {
   return {
     adapter: op.adapter,
     op: op.name,

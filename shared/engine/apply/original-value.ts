@@ -21,7 +21,7 @@ const encryptionContext = (identity: Identity): string => `original ${identityHa
  */
 // mutation-point: original.capture
 export function captureOriginal(
-  job: Pick<InspectContext, 'world' | 'op' | 'params'>,
+  job: Pick<InspectContext, 'ports' | 'op' | 'params'>,
   { reading }: Pick<Inspection, 'reading'>,
   resource: EvaluatedResource,
 ): Original | undefined {
@@ -30,9 +30,9 @@ export function captureOriginal(
   // mutation-point: original.keep-first
   if (standing.entry?.original?.id === live.id) return standing.entry.original;
   const found = job.op.capture?.(change.key, reading, job.params);
-  if (found) job.world.redactor.register(found.secret, `original value of ${change.label}`);
-  const of = fingerprint(job.world.keys.fingerprint, live.hash);
-  return { id: live.id, of, ...(found ? { sealed: encrypt(job.world.keys.sealing, JSON.stringify(found), encryptionContext(identity)) } : {}) };
+  if (found) job.ports.redactor.register(found.secret, `original value of ${change.label}`);
+  const of = fingerprint(job.ports.keys.fingerprint, live.hash);
+  return { id: live.id, of, ...(found ? { sealed: encrypt(job.ports.keys.sealing, JSON.stringify(found), encryptionContext(identity)) } : {}) };
 }
 
 const takesOver = (verdict: Extract<EvaluatedResource['verdict'], { do: 'update' }>, entry: Entry | undefined): boolean =>

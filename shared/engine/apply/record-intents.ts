@@ -14,7 +14,7 @@ import { captureOriginal } from './original-value.ts';
 
 /** Records writes in the ledger before they are sent: an intent for each create, and the expected fingerprint for each update. */
 export async function recordIntents(job: ApplyContext, inspection: Inspection, writes: readonly EvaluatedResource[]): Promise<ApplyContext> {
-  const { world: ports, tenure } = job;
+  const { ports, tenure } = job;
   // Backdate by the allowed clock skew so that our own create never looks older than its intent.
   const begunAt = ports.clock.now() - ports.timing.skew;
   const intents = writes.map((resource): Entry => {
@@ -45,7 +45,7 @@ export async function recordIntents(job: ApplyContext, inspection: Inspection, w
  * Records the state left by an interrupted write. The next intent overwrites the marker that identifies this state as ours, so a second crash
  * would otherwise leave the resource unrecognizable.
  */
-function interruptedWriteState({ keys }: ApplyContext['world'], known: Entry, live: LiveResource): Pick<Entry, 'fingerprint' | 'recall'> {
+function interruptedWriteState({ keys }: ApplyContext['ports'], known: Entry, live: LiveResource): Pick<Entry, 'fingerprint' | 'recall'> {
   const found = fingerprint(keys.fingerprint, live.hash);
   const isOurs = isIntent(known) || matchesPendingWrite(known, found);
   return isOurs ? { fingerprint: found, ...(live.recall === undefined ? {} : { recall: live.recall }) } : {};
@@ -74,7 +74,7 @@ export async function saveEntries(job: ApplyContext, entries: readonly Entry[]):
   const changed = new Map(entries.map((entry) => [identityHash(entry), entry]));
   const kept = job.ledger.entries.map((entry) => take(changed, identityHash(entry)) ?? entry);
   const { adapter, op, needs } = job.line.spec;
-  return saveLedgerLine(job.world, job.scope, job.tenure, job.run.id, job.ledger, {
+  return saveLedgerLine(job.ports, job.scope, job.tenure, job.run.id, job.ledger, {
     entries: withinSize([...kept, ...changed.values()], maxLineBytes),
     adapter,
     op,

@@ -12,7 +12,7 @@ export const isAdoption = (verdict: Verdict | undefined): boolean =>
   (verdict?.do === 'update' && verdict.adopts === true) || (verdict?.do === 'refuse' && verdict.problem.code === 'ADOPT_REQUIRED');
 
 /** Stores the resources that need adoption before they are shown, so that a later override covers exactly that state. */
-export async function recordShownAdoptions({ world: ports, scope, run, line }: InspectContext, { refusal, resources }: Inspection): Promise<void> {
+export async function recordShownAdoptions({ ports, scope, run, line }: InspectContext, { refusal, resources }: Inspection): Promise<void> {
   if (refusal?.code !== 'ADOPT_REQUIRED') return;
   const found: ObservedResources = resources.flatMap(({ verdict, live, identity }) =>
     isAdoption(verdict) && live ? [{ identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash) }] : [],

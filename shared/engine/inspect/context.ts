@@ -33,7 +33,7 @@ export interface Inspection {
 }
 
 export interface InspectContext {
-  readonly world: WorkerPorts;
+  readonly ports: WorkerPorts;
   readonly run: Run;
   readonly scope: string;
   readonly line: Pick<RunLine, 'spec'>;

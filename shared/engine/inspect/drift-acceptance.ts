@@ -12,15 +12,15 @@ import type { Evidence, Verdict } from './evaluate-resource.ts';
 export const isRefusedForDrift = (verdict: Verdict): boolean => verdict.do === 'refuse' && verdict.problem.code === 'DRIFT_CHANGED';
 
 /** The identity and live fingerprint that an acceptance is bound to. */
-export const driftSnapshotOf = ({ world: ports, call }: Pick<InspectContext, 'world' | 'call'>, { op, change, live }: Evidence): DriftedResource | undefined =>
+export const driftSnapshotOf = ({ ports, call }: Pick<InspectContext, 'ports' | 'call'>, { op, change, live }: Evidence): DriftedResource | undefined =>
   live && snapshotOf(ports, { adapter: op.adapter, account: call.identity, key: change.key }, live);
 
-function snapshotOf(ports: InspectContext['world'], identity: Identity, live: LiveResource): DriftedResource {
+function snapshotOf(ports: InspectContext['ports'], identity: Identity, live: LiveResource): DriftedResource {
   const { id } = storableIdAndLabel(ports, live);
   return { identity: identityHash(identity), held: fingerprint(ports.keys.fingerprint, live.hash), ...(id === undefined ? {} : { id }) };
 }
 
-const foundIn = ({ world: ports }: InspectContext, resources: readonly EvaluatedResource[]): ObservedResources =>
+const foundIn = ({ ports }: InspectContext, resources: readonly EvaluatedResource[]): ObservedResources =>
   resources.flatMap(({ identity, live }) => (live ? [snapshotOf(ports, identity, live)] : []));
 
 /**
@@ -28,7 +28,7 @@ const foundIn = ({ world: ports }: InspectContext, resources: readonly Evaluated
  * is bound to what its run finds, or ended if there is no drift.
  */
 export async function recordShownDrift(job: InspectContext, { resources, refusal, accepted }: Inspection): Promise<void> {
-  const { world: ports, scope, run, line } = job;
+  const { ports, scope, run, line } = job;
   if (refusal?.code === 'NOTHING_TO_ACCEPT') return endAcceptance(ports, scope, run.id, line.spec.id);
   const refused = resources.filter(({ verdict }) => isRefusedForDrift(verdict));
   const until = Math.floor(ports.clock.now() / 1000) + runLifetime;

@@ -7,7 +7,7 @@ import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import { pendingReplacement } from './replace.ts';
 
-export type EffectContext = Pick<InspectContext, 'world' | 'op' | 'call'>;
+export type EffectContext = Pick<InspectContext, 'ports' | 'op' | 'call'>;
 
 /** The writes that a line would make, in the form used for approval. */
 export function effectsOf(job: EffectContext & Pick<InspectContext, 'run'>, resources: readonly EvaluatedResource[]): Effect[] {
@@ -24,7 +24,7 @@ export function effectsOf(job: EffectContext & Pick<InspectContext, 'run'>, reso
 
 /** Plan document entries for resources that the line reads but does not write. A refused line has none. */
 export function readOnlyEffectsOf(job: EffectContext, resources: readonly EvaluatedResource[]): Effect[] {
-  const key = job.world.keys.fingerprint;
+  const key = job.ports.keys.fingerprint;
   return sortEffects(
     resources.flatMap(({ change, live, verdict }): Effect[] => {
       if (!live || verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace' || verdict.do === 'refuse') return [];
@@ -48,7 +48,7 @@ export const addressOf = (op: InspectContext['op'], call: InspectContext['call']
   JSON.stringify([op.adapter, Object.entries(call.identity).sort(), change.key]);
 
 /** The resolved outputs and interpolated strings of a line, for matching against references that were pending at approval. */
-export function givenOutputs({ world: ports, params }: Pick<InspectContext, 'world' | 'params'>): GivenOutputs {
+export function givenOutputs({ ports, params }: Pick<InspectContext, 'ports' | 'params'>): GivenOutputs {
   const given = leaves(params)
     .flatMap(({ value }) => [value, ...outputsOf(value)])
     .flatMap((value) => (value.kind === 'known' && value.ref !== undefined ? [[value.ref, value.value] as const] : []));
@@ -58,7 +58,7 @@ export function givenOutputs({ world: ports, params }: Pick<InspectContext, 'wor
 
 /** Converts a change to an effect. @param inName the pending outputs whose placeholders appear in the resource key. */
 export function effectOf(
-  { world: ports, op, call }: EffectContext,
+  { ports, op, call }: EffectContext,
   change: ResourceChange,
   action: Effect['action'],
   live?: LiveResource,
@@ -92,5 +92,5 @@ const mapValues = <V, W>(map: Readonly<Record<string, V>>, change: (value: V) =>
  * Drops effects whose resource key contains a secret, so the rest can be stored. Such lines are normally refused earlier; a dropped effect
  * cannot be approved, so it is never applied. Adapter, account and attribute names are public and are not checked.
  */
-export const withoutSecretNames = ({ redactor }: Pick<InspectContext['world'], 'redactor'>, effects: readonly Effect[]): Effect[] =>
+export const withoutSecretNames = ({ redactor }: Pick<InspectContext['ports'], 'redactor'>, effects: readonly Effect[]): Effect[] =>
   effects.filter(({ address }) => !redactor.contains(String((JSON.parse(address) as readonly unknown[])[2])));

@@ -21,7 +21,7 @@ export interface OverriddenVerdicts {
  * existing unclaimed resource.
  */
 export async function evaluateWithOverrides(job: InspectContext, evidence: readonly Evidence[]): Promise<OverriddenVerdicts> {
-  const { world: ports, scope, run, line } = job;
+  const { ports, scope, run, line } = job;
   const verdicts = evidence.map((one) => applyIgnoreRules(job, one, evaluateResource(one)));
   const loadOverride = (kind: 'accept' | 'lift') => readOverride(ports.table, scope, kind, line.spec.id);
   if (verdicts.some(isRefusedForDrift)) {

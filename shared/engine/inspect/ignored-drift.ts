@@ -6,7 +6,7 @@ import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 import type { Evidence, Verdict } from './evaluate-resource.ts';
 
-type IgnoreContext = Pick<InspectContext, 'world' | 'line'>;
+type IgnoreContext = Pick<InspectContext, 'ports' | 'line'>;
 
 /** Leaves a resource unchanged if policy ignores all of its drift and the plan still matches the ledger. Used by both applies and scans. */
 export function applyIgnoreRules(job: IgnoreContext, { change, entry }: Pick<Evidence, 'change' | 'entry'>, verdict: Verdict): Verdict {
@@ -30,14 +30,14 @@ export const ignoredOf = ({ line }: Pick<InspectContext, 'line'>, change: Resour
  * Whether the planned state may differ from the recorded state. Also true if the fingerprints cannot be compared because a value is pending or
  * the key was rotated.
  */
-export function planMayHaveChanged({ world: { keys } }: Pick<InspectContext, 'world'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
+export function planMayHaveChanged({ ports: { keys } }: Pick<InspectContext, 'ports'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
   const recorded = entry?.wrote ?? entry?.fingerprint;
   if (hash === undefined || recorded === undefined) return true;
   return compareFingerprints(recorded, fingerprint(keys.fingerprint, hash)) !== 'same';
 }
 
 /** Like {@link planMayHaveChanged}, but false if the fingerprints cannot be compared. */
-export function planHasChanged({ world: { keys } }: Pick<InspectContext, 'world'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
+export function planHasChanged({ ports: { keys } }: Pick<InspectContext, 'ports'>, { hash }: ResourceChange, entry: Entry | undefined): boolean {
   const recorded = entry?.wrote ?? entry?.fingerprint;
   return hash !== undefined && recorded !== undefined && compareFingerprints(recorded, fingerprint(keys.fingerprint, hash)) === 'different';
 }

@@ -38,7 +38,7 @@ import { compareWithLastWrite, writtenFingerprints } from './rotation.ts';
 
 /** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
 export async function inspect(job: InspectContext): Promise<Inspection> {
-  const { world: ports, op, run, line } = job;
+  const { ports, op, run, line } = job;
   const found = await readLive(job);
   if ('refusal' in found)
     return { reading: { resources: [], outputs: {}, live: op.nothingLive }, resources: [], ...(isUnselectedLine(run, line) ? {} : found) };
@@ -65,7 +65,7 @@ function refusalOf({ run, line }: InspectContext, resources: readonly EvaluatedR
 
 /** Reads live state and computes the diff. Refuses the line if the op needs a once-only value that is no longer available. */
 async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] } | { refusal: Problem }> {
-  const { world: ports, op, call, params, line } = job;
+  const { ports, op, call, params, line } = job;
   try {
     const found = await op.read(paramsForRead(params), call);
     const reading = { ...found, outputs: withoutOnceOutputs(job, found.outputs) };
@@ -81,7 +81,7 @@ async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown
 }
 
 /** The line's changes if none of its resources existed. */
-const wouldCreate = ({ world: ports, op, params, call }: InspectContext): ResourceChange[] =>
+const wouldCreate = ({ ports, op, params, call }: InspectContext): ResourceChange[] =>
   op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context).map((change) => hideSecrets(ports, change));
 
 async function gatherEvidence(
@@ -89,7 +89,7 @@ async function gatherEvidence(
   reading: Reading<unknown>,
   wanted: ResourceChange,
 ): Promise<Omit<EvaluatedResource, 'verdict'> & { evidence: Evidence }> {
-  const { world: ports, op, line, run, scope, ledger, call } = job;
+  const { ports, op, line, run, scope, ledger, call } = job;
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: wanted.key };
   const live = reading.resources.find((resource) => resource.key === wanted.key);
   const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor }, identity);
@@ -118,7 +118,7 @@ async function gatherEvidence(
  * An op may hash only the fields that the plan sets, so changing that set changes the hash of identical state. In that case this looks the
  * resource up with the recorded fields, so a plan change is not mistaken for drift.
  */
-async function foundAsRecorded({ world: ports, op, call }: InspectContext, entry: Entry | undefined, live: LiveResource): Promise<Fingerprint | undefined> {
+async function foundAsRecorded({ ports, op, call }: InspectContext, entry: Entry | undefined, live: LiveResource): Promise<Fingerprint | undefined> {
   if (entry?.fingerprint === undefined || entry.recall === undefined || entry.id !== live.id) return undefined;
   if (live.recall === undefined || canonicalJson(entry.recall) === canonicalJson(live.recall)) return undefined;
   const found = await op.lookup({ key: entry.key, id: live.id, recall: entry.recall }, call);
@@ -133,7 +133,7 @@ export const reconciles = ({ options: { reconcile } }: Run, line: string): boole
 const requiresApproval = ({ gated, kind, protects }: Run): boolean => gated === true || (isReadOnly(kind) && (protects?.length ?? 0) > 0);
 
 /** Registers sensitive outputs with the redactor before anything is logged or stored. The run's other jobs learn them when this job ends. */
-export function registerOutputs({ world: ports, op, line }: Pick<InspectContext, 'world' | 'op' | 'line'>, outputs: Readonly<Record<string, unknown>>): void {
+export function registerOutputs({ ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>, outputs: Readonly<Record<string, unknown>>): void {
   const declared = declaredOutputs(op, line.spec.params);
   for (const [name, value] of Object.entries(outputs)) {
     if (!declared[name]?.sensitive && !declared[name]?.once) continue;
@@ -165,7 +165,7 @@ export const shownChanges = (resources: readonly (Pick<EvaluatedResource, 'chang
 
 /** Builds a resource's ledger entry. `run` and `fence` keep their values from creation, so a rollback deletes only what its own run created. */
 export function entryFor(job: InspectContext, resource: EvaluatedResource, observed: LiveResource, createdBy: Entry['createdBy'], fence: number): Entry {
-  const { world: ports, op, line, run, call } = job;
+  const { ports, op, line, run, call } = job;
   const before = resource.standing.entry;
   const updatedBy = resource.verdict.do === 'update' ? run.id : before?.updatedBy;
   const known = job.ledger?.entries.find((one) => identityHash(one) === identityHash(resource.identity));

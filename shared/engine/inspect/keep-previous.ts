@@ -15,7 +15,7 @@ import { matchesPendingWrite } from './evaluate-resource.ts';
 
 /** The previous value for the intent of an update. A run's first capture stays: a later attempt may already see the new value. */
 export function previousToKeep(job: ApplyContext, reading: Reading<unknown>, resource: EvaluatedResource, pendingSince: number): Pick<Entry, 'previous'> {
-  const { world: ports, run, op, line, call, tenure } = job;
+  const { ports, run, op, line, call, tenure } = job;
   const { live, verdict, standing, change } = resource;
   const known = standing.entry;
   if (!live || verdict.do !== 'update' || (known && isIntent(known) && !verdict.adopts)) return {};
@@ -44,14 +44,14 @@ export function previousToKeep(job: ApplyContext, reading: Reading<unknown>, res
 
 const withoutEarlier = ({ earlier: _earlier, ...previous }: PreviousValue): PreviousValue => previous;
 
-function locationOf({ world: ports }: InspectContext, live: LiveResource): Pick<PreviousValue, 'id' | 'recall'> {
+function locationOf({ ports }: InspectContext, live: LiveResource): Pick<PreviousValue, 'id' | 'recall'> {
   const { id } = storableIdAndLabel(ports, live);
   return { ...(id !== undefined && { id }), ...(live.recall && { recall: live.recall }) };
 }
 
 /** The live value, from the provider or else from the ledger's copy if that is still current. */
 function encryptedLiveValue(
-  { world: ports, op, params }: InspectContext,
+  { ports, op, params }: InspectContext,
   reading: Reading<unknown>,
   { change, identity, live, standing }: EvaluatedResource,
 ): string | undefined {
@@ -78,7 +78,7 @@ function sourcesOf(params: Params, { fields }: ResourceChange): string[] {
 
 /** Restore fields for the final entry: the previous value from its intent, and a copy of a write-only value. */
 export function restoreStateOf(job: InspectContext, resource: EvaluatedResource, made: LiveResource): Pick<Entry, 'previous' | 'copy'> {
-  const { world: ports, run, op, params, ledger } = job;
+  const { ports, run, op, params, ledger } = job;
   const { identity, change, verdict, live } = resource;
   const known = verdict.do === 'create' ? undefined : ledger?.entries.find((one) => one.key === identity.key && identityHash(one) === identityHash(identity));
   const after = fingerprint(ports.keys.fingerprint, made.hash);

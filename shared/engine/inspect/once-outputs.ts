@@ -18,7 +18,7 @@ import type { EvaluatedResource, InspectContext } from './context.ts';
  */
 
 export function fingerprintOnceOutputs(
-  { world: ports, op, line }: Pick<InspectContext, 'world' | 'op' | 'line'>,
+  { ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>,
   outputs: Outputs,
 ): Readonly<Record<string, Fingerprint>> {
   const once = Object.entries(declaredOutputs(op, line.spec.params)).filter(([name, spec]) => spec.once && outputs[name] !== undefined);
@@ -51,7 +51,7 @@ const onceLeaves = (params: ResolvedParams): { ref: string; value: Extract<Value
   );
 
 /** Fingerprints of the line's once-only inputs by reference; undefined if it has none. */
-export function onceInputs({ world: ports, params }: Pick<InspectContext, 'world' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
+export function onceInputs({ ports, params }: Pick<InspectContext, 'ports' | 'params'>): Readonly<Record<string, Fingerprint>> | undefined {
   const known = onceLeaves(params).flatMap(({ ref, parts }) => {
     const input = fingerprintInput(ports.keys.fingerprint, parts);
     return input ? [[ref, input] as const] : [];
@@ -60,14 +60,14 @@ export function onceInputs({ world: ports, params }: Pick<InspectContext, 'world
 }
 
 /** Fingerprints of the resolved input values if they are known, or else those recorded earlier. */
-export function onceValues({ world: ports, params }: Pick<InspectContext, 'world' | 'params'>, before: Entry | undefined): readonly Fingerprint[] {
+export function onceValues({ ports, params }: Pick<InspectContext, 'ports' | 'params'>, before: Entry | undefined): readonly Fingerprint[] {
   const known = onceLeaves(params).flatMap(({ value }) => (value.kind === 'known' ? [fingerprint(ports.keys.fingerprint, hashOfValue(value.value))] : []));
   return known.length > 0 ? known : (before?.onceValues ?? []);
 }
 
 /** Masks live values whose fingerprint matches a once-only value written earlier. */
 export function registerOnce(
-  { world: ports, line, ledger }: Pick<InspectContext, 'world' | 'line' | 'ledger'>,
+  { ports, line, ledger }: Pick<InspectContext, 'ports' | 'line' | 'ledger'>,
   outputs: Outputs,
   changes: readonly ResourceChange[],
 ): void {
@@ -106,7 +106,7 @@ function mapLeaves(params: ResolvedParams, change: (value: Value) => Value): Res
  * Refuses a line that would need an unavailable once-only value: its fingerprint is unknown, or a resource is missing, has drifted or was
  * written with another value. Reconciling cannot help, because there is no value to write.
  */
-export function onceRefusal({ world: ports, params, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
+export function onceRefusal({ ports, params, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
   const spent = onceLeaves(params).filter(({ value }) => value.kind === 'keep');
   for (const { ref, parts } of spent) {
     const input = fingerprintInput(ports.keys.fingerprint, parts);

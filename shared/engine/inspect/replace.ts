@@ -58,12 +58,12 @@ export async function removeReplaced(job: ApplyContext, resources: readonly Eval
   const replaced = resources.filter(isReplaced).flatMap((resource) => (resource.live ? [{ ...resource, live: resource.live }] : []));
   const marked = await updateEntries(job, replaced, (entry, live) => {
     if (pendingReplacement(job, entry)) return entry;
-    return { ...entry, replaces: { run: job.run.id, id: live.id, before: fingerprint(job.world.keys.fingerprint, live.hash) } };
+    return { ...entry, replaces: { run: job.run.id, id: live.id, before: fingerprint(job.ports.keys.fingerprint, live.hash) } };
   });
   for (const { live } of replaced) await job.op.destroy(live, job.call);
   return updateEntries(marked, replaced, (entry) => {
     const { id: _id, fingerprint: _of, cleanAt: _clean, onceFingerprints: _gone, ...rest } = entry;
-    return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.tenure.fence, begunAt: job.world.clock.now() };
+    return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.tenure.fence, begunAt: job.ports.clock.now() };
   });
 }
 
@@ -77,6 +77,6 @@ async function updateEntries(
     const live = lives.get(identityHash(entry));
     return live ? next(entry, live) : entry;
   });
-  job.guard.beforeWrite(job.world.timing.storeTimeout);
-  return { ...job, ledger: await saveLedgerLine(job.world, job.scope, job.tenure, job.run.id, job.ledger, { entries }) };
+  job.guard.beforeWrite(job.ports.timing.storeTimeout);
+  return { ...job, ledger: await saveLedgerLine(job.ports, job.scope, job.tenure, job.run.id, job.ledger, { entries }) };
 }

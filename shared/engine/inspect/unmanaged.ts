@@ -66,11 +66,11 @@ export async function findUnmanagedAfterApply(job: ApplyContext, inspection: Pic
 /** Key shared by lines whose `list` calls return the same result. */
 export function listCacheKey({ list, listParams }: Pick<Op, 'list' | 'listParams'>, { adapter, op, provider, params }: LineSpec): string | undefined {
   if (!list) return undefined;
-  const asked = listParams === undefined ? params : Object.fromEntries(listParams.map((name) => [name, params[name] ?? null]));
-  return canonicalJson([adapter, op, provider, asked]);
+  const listQuery = listParams === undefined ? params : Object.fromEntries(listParams.map((name) => [name, params[name] ?? null]));
+  return canonicalJson([adapter, op, provider, listQuery]);
 }
 
-async function isOwned({ world: ports, scope, run, line, ledger, op, call }: InspectContext, key: string): Promise<boolean> {
+async function isOwned({ ports, scope, run, line, ledger, op, call }: InspectContext, key: string): Promise<boolean> {
   const query = { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor };
   const known = await readOwnership(ports, query, { adapter: op.adapter, account: call.identity, key });
   return known.entry !== undefined || known.owner.by === 'other';

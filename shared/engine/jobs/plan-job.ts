@@ -63,8 +63,7 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
   const pending = leaves(params).filter((leaf) => leaf.value.kind === 'pending');
   const readOnly = isUnselectedLine(run, line);
   const scope = runScope(run);
-  if (readOnly && op.stack)
-    return readUnselectedStack({ world: ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets }, op.stack);
+  if (readOnly && op.stack) return readUnselectedStack({ ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets }, op.stack);
   if (readOnly && (op.manual || op.action || pending.length > 0)) return { result: unselectedResult };
   const keyPending = pending.find((leaf) => op.keyParams.includes(leaf.path.split('.')[0] as string));
   const missing = leaves(params).find((leaf) => leaf.value.kind === 'unresolved');
@@ -77,15 +76,15 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
   if (op.stack && pending[0]) {
     const refs = pending.flatMap((leaf) => pendingIn(leaf.value));
     return {
-      result: markUnscannable(run, { ...(await waitingStack({ world: ports, op, call, params, run, line }, op.stack, refs)), ...waitOf(refs[0] as string) }),
+      result: markUnscannable(run, { ...(await waitingStack({ ports, op, call, params, run, line }, op.stack, refs)), ...waitOf(refs[0] as string) }),
     };
   }
   const unready = op.manual || op.action ? pending[0] : keyPending;
-  if (unready) return planWithPendingNames({ world: ports, op, call, params }, run, line, pendingIn(unready.value)[0] as string);
+  if (unready) return planWithPendingNames({ ports, op, call, params }, run, line, pendingIn(unready.value)[0] as string);
 
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   const begun = withPlannedRedeploy(ports, run, line.spec, needs, withPendingCreates(call, ledger));
-  const job: InspectContext = { world: ports, run, scope, line, op, call: begun, params, ledger, parent: parentOf(ports, op, params, begun) };
+  const job: InspectContext = { ports, run, scope, line, op, call: begun, params, ledger, parent: parentOf(ports, op, params, begun) };
   const noResource = op.manual || op.action || op.stack ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
   if (noResource) return { result: { ...emptyResult, status: 'blocked', problem: noResource } };
   if (op.manual) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planStep(job, op.manual))) };
@@ -101,10 +100,10 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
 }
 
 /** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
-function planWithPendingNames(job: Pick<InspectContext, 'world' | 'op' | 'call' | 'params'>, run: Run, line: RunLine, ref: string): JobOutcome {
+function planWithPendingNames(job: Pick<InspectContext, 'ports' | 'op' | 'call' | 'params'>, run: Run, line: RunLine, ref: string): JobOutcome {
   if (!needsEffects(run)) return { result: { ...emptyResult, status: 'pending', ...waitOf(ref) } };
   const changes = changesWithPendingNames(job);
-  const problem = secretInKey(job.world, changes);
+  const problem = secretInKey(job.ports, changes);
   if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
   const shown = {
     changes: shownChanges(changes.map((change) => ({ change }))),
@@ -133,7 +132,7 @@ function limitSize({ spec }: Pick<RunLine, 'spec'>, result: LineResult): LineRes
 const waitOf = (ref: string) => ({ waitingOn: splitReference(ref).line, waitingFor: ref });
 
 async function toJobResult(job: InspectContext, found: Inspection, pending: readonly string[], isReadValid: boolean): Promise<JobOutcome> {
-  const { world: ports, run, line, op } = job;
+  const { ports, run, line, op } = job;
   // Previews of unmerged code and invalidated scans must not become the basis for a later accept or adopt.
   if (!run.options.afterMerge && isReadValid) {
     await recordShownAdoptions(job, found);

@@ -19,7 +19,7 @@ export async function planStep(job: InspectContext, manual: ManualOp): Promise<L
 /** Plans a one-time action: `run` if it has not run in this scope with its current trigger. */
 export async function planAction(job: InspectContext, action: ActionOp): Promise<LineResult> {
   const evaluation = await evaluateAction(job, action);
-  const problem = secretInKey(job.world, [evaluation.change]);
+  const problem = secretInKey(job.ports, [evaluation.change]);
   if (problem) return { ...emptyResult, status: 'blocked', problem };
   if (evaluation.is === 'sent') return alreadyDone(job, evaluation.change);
   const effects = needsEffects(job.run) ? { effects: [effectOf(job, evaluation.change, 'run')] } : {};

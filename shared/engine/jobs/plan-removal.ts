@@ -29,10 +29,10 @@ export async function planRemovalLine(ports: WorkerPorts, run: Run, line: RunLin
   if (!ledger) return { result: { ...emptyResult, status: 'unchanged', effects: [] } };
   const callOf = entryCalls(ports, run, line.spec.id, secrets, readOnlyGuard);
   const { removes: shouldRemove, kept } = await spareLiveResources(ports, run, ledger, removalFilter(run));
-  const stack = await planStackRemoval({ world: ports, run, scope, ledger, callOf, line, secrets }, shouldRemove);
+  const stack = await planStackRemoval({ ports, run, scope, ledger, callOf, line, secrets }, shouldRemove);
   if (stack && !('effects' in stack)) return stack;
-  const removal = await previewRemoval({ world: ports, run, scope, ledger, callOf }, (entry) => shouldRemove(entry) && !isStackEntry(entry));
-  const restore = await planRestore({ world: ports, run, scope, ledger, callOf }, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
+  const removal = await previewRemoval({ ports, run, scope, ledger, callOf }, (entry) => shouldRemove(entry) && !isStackEntry(entry));
+  const restore = await planRestore({ ports, run, scope, ledger, callOf }, (entry) => restoredByUndo(run)(entry) && !removalFilter(run)(entry));
   const dangling = run.options.undo === undefined || run.options.restore ? [] : danglingValues(run, await readLedger(ports.table, scope), [ledger.line]);
   const rest = run.options.restore
     ? precededBy(removal, { ...restore, left: [...restore.left, ...kept] })

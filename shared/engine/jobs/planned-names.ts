@@ -17,7 +17,7 @@ type PendingNameContext = EffectContext & Pick<InspectContext, 'params'>;
  * Plans a line whose resource names depend on pending outputs. The resources cannot be looked up, so this assumes that none exist and uses
  * placeholders in their names. If one does exist, its effect will differ and need a new approval.
  */
-export function changesWithPendingNames({ world: ports, op, call, params }: PendingNameContext): ResourceChange[] {
+export function changesWithPendingNames({ ports, op, call, params }: PendingNameContext): ResourceChange[] {
   const names = leaves(params).flatMap(({ value }) => (value.kind === 'pending' ? [value] : []));
   const changes = op.diff(withPlaceholders(params, op.keyParams), { resources: [], outputs: {}, live: op.nothingLive }, call.context);
   return changes.map(({ hash: _ofMarks, ...change }) => {

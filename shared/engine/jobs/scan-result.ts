@@ -29,7 +29,7 @@ export const buildScannedLine = (job: InspectContext, { resources }: Inspection)
 });
 
 function buildScannedResource(job: InspectContext, resource: EvaluatedResource): ScannedResource {
-  const { world: ports, op, call } = job;
+  const { ports, op, call } = job;
   const { change, live, verdict, standing } = resource;
   const found = 'drift' in verdict ? verdict.drift : undefined;
   const id = live && storableIdAndLabel(ports, live).id;
@@ -58,12 +58,7 @@ function buildScannedResource(job: InspectContext, resource: EvaluatedResource):
 }
 
 /** Identifies one instance of drift from live values only, so plan changes do not affect it. Uses the whole resource if no attribute hashes are known. */
-function driftFingerprint(
-  { world: ports, op, call }: InspectContext,
-  { change, live }: EvaluatedResource,
-  drifted: string,
-  left: ResourceChange['fields'],
-): string {
+function driftFingerprint({ ports, op, call }: InspectContext, { change, live }: EvaluatedResource, drifted: string, left: ResourceChange['fields']): string {
   const held = left.flatMap(({ path, hashBefore }) => (hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const]));
   const whole = live && held.length === 0 ? fingerprint(ports.keys.fingerprint, live.hash) : undefined;
   const seen = [addressOf(op, call, change), drifted, live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null), held, whole ?? null];

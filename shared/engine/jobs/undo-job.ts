@@ -54,14 +54,14 @@ export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, se
   const only = (one: Entry): boolean => taken(one) && !isStackEntry(one);
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   const callOf = entryCalls(ports, run, line.spec.id, secrets, guard);
-  const context = { world: ports, run, scope, tenure: entry.tenure, guard, ledger: found, callOf, attempt };
+  const context = { ports, run, scope, tenure: entry.tenure, guard, ledger: found, callOf, attempt };
   const stacks = rollingBack ? { ledger: found } : await undoStacks({ ...context, line, secrets }, taken);
   if (!('ledger' in stacks)) return stacks;
   const { ledger } = stacks;
   const approved = rollingBack ? undefined : line.spec.approved;
   const mayWrite = approved && ((...effects: Effect[]) => areEffectsApproved(effects, approved, noOutputs));
   // mutation-point: undo.check-line-effects
-  if (mayWrite && !mayWrite(...(await previewRemoval({ world: ports, run, scope, ledger, callOf }, only)).effects)) return markStale(ports, run, line);
+  if (mayWrite && !mayWrite(...(await previewRemoval({ ports, run, scope, ledger, callOf }, only)).effects)) return markStale(ports, run, line);
   if (mayWrite?.(...(await planRestore({ ...context, ledger }, restores)).effects) === false) return markStale(ports, run, line);
   const undone = await restoreThenRemove({ ...context, ledger, restores, removes: taken, mayWrite }, only, blocked);
   if (undone.moved) return markStale(ports, run, line);

@@ -21,7 +21,7 @@ import { type Due, dueIn, writtenIn } from './due.ts';
 import { redeployFailed } from './redeploy-failed.ts';
 
 interface RedeployContext {
-  readonly world: WorkerPorts;
+  readonly ports: WorkerPorts;
   readonly run: Run;
   readonly scope: string;
   readonly line: RunLine;
@@ -45,7 +45,7 @@ export async function redeployLine(ports: WorkerPorts, run: Run, line: RunLine, 
   if (paused !== undefined) return { later: Math.ceil((paused - ports.clock.now()) / 1000) };
   const guard = deadline(ports.clock, line.until, entry.tenure.deadline);
   try {
-    const job = { world: ports, run, scope, line, guard, tenure: entry.tenure, ...(await bindLineOp(ports, run, line, secrets, guard)) };
+    const job = { ports, run, scope, line, guard, tenure: entry.tenure, ...(await bindLineOp(ports, run, line, secrets, guard)) };
     return await redeploy(job);
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code === 'STORE_UNREACHABLE') throw error;
@@ -54,7 +54,7 @@ export async function redeployLine(ports: WorkerPorts, run: Run, line: RunLine, 
 }
 
 async function redeploy(job: RedeployContext): Promise<JobOutcome> {
-  const { world: ports, run, line, op } = job;
+  const { ports, run, line, op } = job;
   const due = dueIn(line.spec, job.call, await readLedger(ports.table, job.scope));
   const { started, status } = await deploy(job, due);
   const awaited: ExternalOutputs = line.spec.dependants.length > 0 ? await pollDeploymentOutputs(job) : { outputs: {} };
@@ -85,7 +85,7 @@ async function deploy(job: RedeployContext, due: readonly Due[]): Promise<{ star
   return { started, status };
 }
 
-async function clearMarks({ world: ports, scope, tenure, run, guard }: RedeployContext, due: readonly Due[]): Promise<void> {
+async function clearMarks({ ports, scope, tenure, run, guard }: RedeployContext, due: readonly Due[]): Promise<void> {
   for (const { ledger, entries } of due) {
     guard.beforeWrite(ports.timing.storeTimeout);
     const next = ledger.entries.map((entry) => (entries.includes(entry) ? withoutMark(entry) : entry));
@@ -97,9 +97,9 @@ function withoutMark({ redeployDue: _due, redeployAfter: _after, ...entry }: Ent
   return entry;
 }
 
-async function pollDeploymentOutputs({ world: ports, line, op, call }: RedeployContext): Promise<ExternalOutputs> {
+async function pollDeploymentOutputs({ ports, line, op, call }: RedeployContext): Promise<ExternalOutputs> {
   const awaited = await pollExternalOutputs({}, async () => op.redeploy?.outputs(line.spec.redeploy?.group as string, call));
-  registerOutputs({ world: ports, line, op }, awaited.outputs);
+  registerOutputs({ ports, line, op }, awaited.outputs);
   return awaited;
 }
 

@@ -10,7 +10,7 @@ import { deleteEffect, differsFromEntry, entryEffect, newestFirst, restoreOrigin
 import { evaluateOriginalRestore } from './restore-original.ts';
 import { undoTodo } from './undo-one-time.ts';
 
-export type LedgerReadContext = Pick<LedgerContext, 'world' | 'run' | 'scope' | 'ledger' | 'callOf'>;
+export type LedgerReadContext = Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'ledger' | 'callOf'>;
 
 /** What removing a line's entries would do. */
 export interface Removal {
@@ -51,14 +51,14 @@ export async function previewRemoval(context: LedgerReadContext, only: (entry: E
 
 async function previewEntry(context: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
   if (isOneTimeEntry(entry)) return previewOneTime(context, entry);
-  const claim = await readClaim(context.world, entry);
+  const claim = await readClaim(context.ports, entry);
   const isOurs = claim?.scope === context.scope && claim.line === context.ledger.line;
   // An entry without the claim is a leftover copy and is only dropped. An intent can retake a claim that it lost.
   if (!isOurs && !(isIntent(entry) && claim === undefined)) return {};
   return entry.createdBy === 'adopted' ? previewAdopted(context, entry) : previewOwned(context, entry);
 }
 
-async function previewOwned({ world: ports, callOf }: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
+async function previewOwned({ ports, callOf }: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
   const { op, call } = await callOf(entry);
   const live = await op.lookup(toLookupTarget(isIntent(entry) ? { ...entry, id: undefined } : entry), call);
   if (!live) return {};
@@ -74,7 +74,7 @@ async function previewAdopted(context: LedgerReadContext, entry: Entry): Promise
   return { effect: restoreOriginalEffect(entry, evaluation.found), change: changeOf(entry, 'update') };
 }
 
-function previewOneTime({ world: ports, run, ledger }: LedgerReadContext, entry: Entry): EntryRemoval {
+function previewOneTime({ ports, run, ledger }: LedgerReadContext, entry: Entry): EntryRemoval {
   if (entry.manual?.undo !== undefined) {
     const manual = undoTodo(ports, run, ledger.line, entry.manual.title, entry.manual.undo);
     return { effect: { ...entryEffect(entry, 'todo'), after: manual.shown }, manual };

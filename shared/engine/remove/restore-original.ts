@@ -23,7 +23,7 @@ const unreadableNote = 'original value could not be read, left unchanged';
 
 /** Reads live state and returns either the reason not to restore (`says`) or the data needed to restore. */
 export async function evaluateOriginalRestore(
-  { world: ports, callOf }: Pick<LedgerContext, 'world' | 'callOf'>,
+  { ports, callOf }: Pick<LedgerContext, 'ports' | 'callOf'>,
   entry: Entry,
 ): Promise<{ readonly says: string } | (Call & { readonly live: Live; readonly found: Fingerprint; readonly original: Original })> {
   const { original } = entry;
@@ -48,7 +48,7 @@ type Call = Awaited<ReturnType<LedgerContext['callOf']>>;
 type Live = NonNullable<Awaited<ReturnType<Call['op']['lookup']>>>;
 
 async function writeOriginal(
-  { world: ports }: LedgerContext,
+  { ports }: LedgerContext,
   entry: Entry,
   { op, call, live, original }: Call & { live: Live; original: Original },
 ): Promise<boolean> {

@@ -68,13 +68,13 @@ async function undoEntries(context: UndoContext, only: (entry: Entry) => boolean
 }
 
 /** Locks the parent recorded in the entry, because the plan file may have changed or be gone. */
-export function withEntryParentLock<T>({ world: ports, attempt }: LedgerContext, { adapter, account, parent }: Entry, work: () => Promise<T>): Promise<T> {
+export function withEntryParentLock<T>({ ports, attempt }: LedgerContext, { adapter, account, parent }: Entry, work: () => Promise<T>): Promise<T> {
   if (parent === undefined || attempt === undefined) return work();
   return underParentLock(ports, { adapter, account, key: parent }, attempt, work);
 }
 
 async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
-  const { world: ports, scope, ledger } = context;
+  const { ports, scope, ledger } = context;
   if (isOneTimeEntry(entry)) return undoOneTimeEntry(context, entry, undone);
   const claim = await readClaim(ports, entry);
   // mutation-point: undo.detect-copy
@@ -105,7 +105,7 @@ async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult)
 
 /** Records the drift before the delete, because a retry could no longer detect it. */
 function markChanged(context: LedgerContext, entry: Entry): Promise<LedgerLine> {
-  context.guard.beforeWrite(context.world.timing.storeTimeout);
+  context.guard.beforeWrite(context.ports.timing.storeTimeout);
   return replaceEntry(context, entry, { ...entry, deletedThough: context.run.id });
 }
 
@@ -124,7 +124,7 @@ async function removeEntryAndClaim(context: LedgerContext, entry: Entry, claim: 
   // mutation-point: undo.owns-claim
   const ours = claim?.scope === context.scope && claim.line === gone.ledger.line;
   // mutation-point: undo.drop-claim
-  if (ours) await dropClaim(context.world, entry, claim);
+  if (ours) await dropClaim(context.ports, entry, claim);
   return gone;
 }
 

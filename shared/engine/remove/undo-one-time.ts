@@ -24,13 +24,13 @@ export async function undoOneTime(
 ): Promise<OneTimeUndoResult> {
   if (entry.manual?.undo !== undefined) return undoStep(context, entry, entry.manual.title, entry.manual.undo);
   if (entry.action?.undo === undefined) return {};
-  if (!mayWrite(undoRequestEffect(context.world, entry))) return { moved: true };
+  if (!mayWrite(undoRequestEffect(context.ports, entry))) return { moved: true };
   const { op, call } = await context.callOf(entry);
   await op.action?.sendUndo(entry.action.undo, call, undoIdempotencyKey(context.scope, entry));
   return { undone: entry.label };
 }
 
-async function undoStep({ world: ports, scope, run, ledger }: LedgerContext, entry: Entry, title: string, instructions: string): Promise<OneTimeUndoResult> {
+async function undoStep({ ports, scope, run, ledger }: LedgerContext, entry: Entry, title: string, instructions: string): Promise<OneTimeUndoResult> {
   const todo = undoTodo(ports, run, ledger.line, title, instructions);
   const confirmation = await readConfirmation(ports, scope, run.id, ledger.line);
   return confirmation && confirmsText(confirmation, todo.shown) ? { undone: `${entry.label}, confirmed by ${confirmation.by.name}` } : { waitsFor: todo };
@@ -38,7 +38,7 @@ async function undoStep({ world: ports, scope, run, ledger }: LedgerContext, ent
 
 /** The undo instructions to show before a manual step is removed. */
 export function undoTodo(
-  ports: LedgerContext['world'],
+  ports: LedgerContext['ports'],
   run: LedgerContext['run'],
   line: string,
   title: string,

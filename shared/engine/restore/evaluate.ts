@@ -31,7 +31,7 @@ export type RestoreVerdict =
 
 /** @throws LockkeeperError when the provider cannot be read. */
 export async function evaluateRestore(context: LedgerReadContext, entry: Entry): Promise<RestoreVerdict> {
-  const { world: ports, run, scope, ledger, callOf } = context;
+  const { ports, run, scope, ledger, callOf } = context;
   const claim = await readClaim(ports, entry);
   if (claim?.scope !== scope || claim.line !== ledger.line) return { do: 'leave', reason: 'another line manages it now' };
   const { op, call } = await callOf(entry);
@@ -63,7 +63,7 @@ async function outdatedSource(context: LedgerReadContext, { run, sources }: Prev
 }
 
 /** The first of `lines` that has a matching entry. */
-export async function lineHolding({ world: ports, scope }: LedgerReadContext, lines: readonly string[], matches: EntryFilter): Promise<string | undefined> {
+export async function lineHolding({ ports, scope }: LedgerReadContext, lines: readonly string[], matches: EntryFilter): Promise<string | undefined> {
   for (const line of lines) if ((await readLedgerLine(ports.table, scope, line))?.entries.some(matches)) return line;
   return undefined;
 }

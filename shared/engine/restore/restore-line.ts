@@ -62,7 +62,7 @@ async function restoreEntry(job: RestoreContext, entry: Entry): Promise<RestoreR
  * The intent lets a later attempt, or another run, tell an interrupted restore from drift. It also marks the redeploy as due.
  */
 async function write(job: RestoreContext, entry: Entry, { previous: kept, sealed, live, found, effect }: Restorable): Promise<LedgerLine> {
-  const { world: ports, run, guard } = job;
+  const { ports, run, guard } = job;
   const value = decryptValue(ports, entry, sealed);
   const begunAt = ports.clock.now() - ports.timing.skew;
   const previous = { ...kept, after: found, pendingSince: begunAt, restoring: { run: run.id, found: effect.before ?? found } };
@@ -81,18 +81,18 @@ async function write(job: RestoreContext, entry: Entry, { previous: kept, sealed
 
 /** The label is saved by the same write, so that a crash cannot drop it from the report. */
 function record(job: RestoreContext, entry: Entry, { before, recorded, sealed, restoring, earlier }: PreviousValue, live: LiveResource): Promise<LedgerLine> {
-  const found = fingerprint(job.world.keys.fingerprint, live.hash);
+  const found = fingerprint(job.ports.keys.fingerprint, live.hash);
   const wasInSync = recorded.fingerprint !== undefined && compareFingerprints(recorded.fingerprint, before) === 'same';
   // A write-only resource gets a new fingerprint with every write.
   const writeOnly = live.writeOnly &&
     sealed !== undefined && { copy: { of: found, sealed }, ...(wasInSync && { fingerprint: found, wrote: recorded.wrote ?? before }) };
   const previous = earlier?.after && compareFingerprints(earlier.after, before) === 'same' ? { ...earlier, after: found } : earlier;
-  const told = previousUndoOutcome(job);
-  const restored = restoring ? { ...told, restored: [...(told.restored ?? []), entry.label] } : undefined;
+  const previousOutcome = previousUndoOutcome(job);
+  const restored = restoring ? { ...previousOutcome, restored: [...(previousOutcome.restored ?? []), entry.label] } : undefined;
   return replaceEntry(job, entry, { ...withRecordedValue(entry, recorded), ...writeOnly, ...(previous && { previous }) }, restored);
 }
 
-async function failed({ world: ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
+async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
   if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
   const message = `${entry.label} could not be restored: ${error.message}`;
   const hint = `Fix the cause, then run \`lockkeeper undo ${entry.updatedBy?.slice(0, 12)} --restore\`.`;

@@ -70,11 +70,11 @@ export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   if (readOnly)
     return readUnselectedStack(
-      { world: ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets },
+      { ports, run, scope, line, op, call, params, ledger: undefined, parent: undefined, secrets },
       op.stack as NonNullable<typeof op.stack>,
     );
   const ledger = await ensureLedgerLine(ports, run, line, scope, entry.tenure, guard);
-  const base = { world: ports, run, scope, line, op, call, params, ledger, tenure: entry.tenure, guard, attempt, parent: undefined, secrets };
+  const base = { ports, run, scope, line, op, call, params, ledger, tenure: entry.tenure, guard, attempt, parent: undefined, secrets };
   const hand = await resolveStack(base, op.stack as NonNullable<typeof op.stack>);
   const job: StackApplyContext = { ...base, hand };
   return begun ? pollApply(job) : startApply(job);
@@ -82,7 +82,7 @@ export async function applyStackLine(ports: WorkerPorts, run: Run, line: RunLine
 
 /** Checks the approval and claims the stack before the tool may write. */
 async function startApply(job: StackApplyContext): Promise<JobOutcome> {
-  const { world: ports, run, line, scope, op, hand, guard } = job;
+  const { ports, run, line, scope, op, hand, guard } = job;
   const { identity } = hand;
   const noResource = nothingToAdopt(job, []) ?? nothingToAccept(job);
   const problem = noResource ?? secretInIdentity(ports, 'The name of a stack', [identity.key]) ?? checkStackRunnable(job, hand);
@@ -115,7 +115,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
 }
 
 /** The stack was approved as pending. The next round plans it. */
-async function waitEnded({ world: ports, run, line: { spec } }: StackApplyContext): Promise<JobOutcome> {
+async function waitEnded({ ports, run, line: { spec } }: StackApplyContext): Promise<JobOutcome> {
   await recordWaitEnded(ports, run, spec.id);
   return planStale(`Line ${spec.id} can be planned now that its dependencies are applied.`);
 }
@@ -150,7 +150,7 @@ const roleErrorCodes: ReadonlySet<Code> = new Set<Code>(['ROLE_REFUSED', 'PROVID
 /** Handles a failure to assume the role. Unless another worker already delivered the job's input, the job cannot have written anything. */
 async function roleRefused(job: StackApplyContext, error: LockkeeperError): Promise<JobOutcome> {
   const record = job.ledger.external;
-  const end = requireToolPorts(job.world);
+  const end = requireToolPorts(job.ports);
   if (record) {
     await closeSlot(end, record, 'input');
     if ((await readInput(end, record)) !== 'closed') throw error;
@@ -160,7 +160,7 @@ async function roleRefused(job: StackApplyContext, error: LockkeeperError): Prom
 }
 
 async function finishApply(job: StackApplyContext, ran: Exclude<ToolRunStatus, { later: number }>, line: RunLine): Promise<JobOutcome> {
-  const { world: ports, run, hand } = job;
+  const { ports, run, hand } = job;
   const { record } = ran;
   if ('lost' in ran) {
     await (ran.lost === 'not-begun' ? recordNoWrites(job, record) : recordJobEnd(job, record, (entry) => unknownEntry(entry, run.id)));
@@ -179,7 +179,7 @@ type Applied = Extract<ToolOutcome, { did: 'applied' }>;
 type ToolResult = Pick<LineResult, 'stack'>;
 
 async function recordSuccess(job: StackApplyContext, record: ToolRecord | undefined, outcome: Applied, toolResult: ToolResult): Promise<JobOutcome> {
-  const { world: ports, line, op, hand, ledger } = job;
+  const { ports, line, op, hand, ledger } = job;
   const { key } = hand.identity;
   const stored = storeStackOutputs(ports, op, line.spec, outcome.outputs);
   const made = createdAddresses(outcome.changes);
@@ -249,7 +249,7 @@ async function recordFailure(
   toolResult: ToolResult,
   runner: RunnerReport,
 ): Promise<JobOutcome> {
-  const { line, run, world: ports } = job;
+  const { line, run, ports } = job;
   const { approved } = line.spec;
   if (approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
     // Mark the run stale first, so that a retry after a crash sees that the round has ended.
@@ -290,7 +290,7 @@ function wasEmpty({ hand, line: { spec } }: StackApplyContext, { cause, planned,
 const staleMessage = (line: string): string => `The changes to line ${line} no longer match what was approved, so they were not applied.`;
 
 /** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
-async function markStale({ world: ports, run, line }: StackApplyContext, cause: 'state' | 'drift', message: string): Promise<JobOutcome> {
+async function markStale({ ports, run, line }: StackApplyContext, cause: 'state' | 'drift', message: string): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, cause);
   return planStale(message);
 }

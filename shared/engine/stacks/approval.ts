@@ -21,7 +21,7 @@ export function isApplied({ ledger, hand }: StackApplyContext, approved: readonl
 }
 
 /** Checks that the saved plan exists and was encrypted with the installation's current key. The tool job verifies its hash. */
-export async function isSavedPlanAvailable({ world: ports, line }: StackApplyContext): Promise<boolean> {
+export async function isSavedPlanAvailable({ ports, line }: StackApplyContext): Promise<boolean> {
   const saved = line.spec.stack?.saved;
   if (saved === undefined || encryptionKeyIdOf(saved.sealed) !== ports.keys.sealing.id) return false;
   return (await ports.objects?.get(saved.object)) !== undefined;
@@ -29,7 +29,7 @@ export async function isSavedPlanAvailable({ world: ports, line }: StackApplyCon
 
 /** Applies the approved saved plan if there is one. Otherwise plans and applies in one job, limited to the approved changes if the line has an approval. */
 export function buildApplyCommand(job: StackApplyContext): StackCommand {
-  const { world: ports, run, line, hand } = job;
+  const { ports, run, line, hand } = job;
   const { approved, stack } = line.spec;
   const saved = approved && savedPlanOf(approved);
   const driftCheck = driftOptions(isDashboardRun(run));

@@ -8,7 +8,7 @@ import { type ResolvedStack, stackIdentity } from './job.ts';
  * Tells apart the states of one root that the policy selects through `TF_CLI_ARGS_init`. Ledgers hold such stacks under the plain identity, so the
  * first backend to claim it keeps it, and only the others get a suffix. Scopes with the same backend still compete for one claim.
  */
-export async function withPolicyBackend({ world: ports, run }: Pick<InspectContext, 'world' | 'run'>, hand: ResolvedStack): Promise<ResolvedStack> {
+export async function withPolicyBackend({ ports, run }: Pick<InspectContext, 'ports' | 'run'>, hand: ResolvedStack): Promise<ResolvedStack> {
   const { given, identity } = hand;
   if (given.backends === undefined || hand.stack.tool === 'pulumi' || hand.stack.root.backend !== undefined) return hand;
   const backend = given.backends[run.environment] ?? 'default';

@@ -22,7 +22,7 @@ const variables = z.object({
 const encryptionContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
 
 /** The entry for a stack about to be applied. No intent is needed, because the tool's state records what an interrupted apply created. */
-export function begunEntry({ world: ports, op, line, run, tenure }: ApplyContext, identity: Identity, stack: StackLine, before: Entry | undefined): Entry {
+export function begunEntry({ ports, op, line, run, tenure }: ApplyContext, identity: Identity, stack: StackLine, before: Entry | undefined): Entry {
   const { tool, version, root, ...inputs } = stack;
   const known = before?.stack?.state;
   return {

@@ -26,7 +26,7 @@ export interface ResolvedStack {
   readonly masks: readonly string[];
 }
 
-export type StackContext = Pick<InspectContext, 'world' | 'run'> & { readonly secrets: RunSecrets };
+export type StackContext = Pick<InspectContext, 'ports' | 'run'> & { readonly secrets: RunSecrets };
 
 /** The options that vary between jobs of one stack. */
 export type StackCommand = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs'>;
@@ -75,7 +75,7 @@ export function stackSpecOf({ id, stack }: LineSpec): StackSpec {
 }
 
 /** Reports that a commit's source files are unavailable to the tool. */
-export function sourceProblem({ sources }: StackContext['run'], commit: string): Problem | undefined {
+function sourceProblem({ sources }: StackContext['run'], commit: string): Problem | undefined {
   const source = sources?.[commit];
   if (source && !('problem' in source)) return undefined;
   const why = source === undefined ? 'they were not stored' : source.problem.message.replace(/\.$/, '');
@@ -83,7 +83,7 @@ export function sourceProblem({ sources }: StackContext['run'], commit: string):
 }
 
 export const checkStackRunnable = (job: StackContext, { given, commit }: Pick<ResolvedStack, 'given' | 'commit'>): Problem | undefined =>
-  (job.world.simulated ? notSimulated : undefined) ?? missingSecret(job, given) ?? sourceProblem(job.run, commit);
+  (job.ports.simulated ? notSimulated : undefined) ?? missingSecret(job, given) ?? sourceProblem(job.run, commit);
 
 const notSimulated = {
   code: 'STACK_NOT_SIMULATED',
@@ -123,7 +123,7 @@ async function buildToolWork(
   command: StackCommand,
   purpose: ToolPurpose,
 ): Promise<ToolWork> {
-  const { world: ports, run } = job;
+  const { ports, run } = job;
   const source = run.sources?.[commit];
   if (!source || 'problem' in source)
     throw new LockkeeperError(sourceProblem(run, commit) ?? { code: 'INTERNAL', message: 'The source files for the stack are missing.' });
@@ -164,7 +164,7 @@ function secretVariables({ secrets }: StackContext, given: StackSpec): Record<st
 }
 
 /** Assumes the role named in the policy just before the job needs it, and registers the credentials for masking. */
-async function roleVariables({ world: ports, run }: StackContext, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
+async function roleVariables({ ports, run }: StackContext, { planRole, applyRole }: StackSpec, purpose: ToolPurpose): Promise<Record<string, string>> {
   const role = purpose === 'plan' ? planRole : applyRole;
   if (role === undefined) return {};
   if (!ports.roles) throw new LockkeeperError({ code: 'PROVIDER_AUTH', message: `Cannot assume role ${role}: roles are not supported here.` });

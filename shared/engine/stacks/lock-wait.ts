@@ -14,7 +14,7 @@ type Waiting = Pick<RunLine, 'round' | 'phase' | 'spec' | 'lockWait'>;
 
 /** Records a new holder. @param attempt the job that found the lock taken. */
 export async function noteLockWait(job: StackContext, line: Waiting, attempt: ToolRecord, { lock }: ToolFailure): Promise<void> {
-  const { world: ports, run } = job;
+  const { ports, run } = job;
   const holder = ports.redactor.mask(lockText(lock));
   // A worker may have crashed between saving the record and queuing the message.
   if (line.lockWait?.holder === holder) return line.lockWait.token === attempt.token ? queueStep(ports, run) : undefined;
@@ -24,14 +24,14 @@ export async function noteLockWait(job: StackContext, line: Waiting, attempt: To
 
 /** A job does not report that it got the lock. One that runs much longer than it took to be refused has it. */
 export async function endLockWaitIfRunning(job: StackContext, line: Waiting, attempt: ToolRecord): Promise<void> {
-  if (job.world.clock.now() - attempt.started > 2 * (line.lockWait?.attemptMs ?? 0) + 10_000) await endLockWait(job, line);
+  if (job.ports.clock.now() - attempt.started > 2 * (line.lockWait?.attemptMs ?? 0) + 10_000) await endLockWait(job, line);
 }
 
 export async function endLockWait(job: StackContext, line: Waiting): Promise<void> {
   if (line.lockWait?.holder !== undefined) await save(job, line, {});
 }
 
-async function save({ world: ports, run }: StackContext, { round, phase, spec }: Waiting, lockWait: NonNullable<RunLine['lockWait']>): Promise<void> {
+async function save({ ports, run }: StackContext, { round, phase, spec }: Waiting, lockWait: NonNullable<RunLine['lockWait']>): Promise<void> {
   await write(ports, lineKey(run.id, spec.id), { set: { lockWait } }, all(equal('round', round), equal('phase', phase), lacks('result')));
   await queueStep(ports, run);
 }

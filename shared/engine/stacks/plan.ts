@@ -33,7 +33,7 @@ export interface StackPlanContext extends InspectContext {
   readonly secrets: RunSecrets;
 }
 
-export function resolveStack(job: Pick<StackPlanContext, 'world' | 'op' | 'call' | 'params' | 'run' | 'line'>, stackOp: StackOp): Promise<ResolvedStack> {
+export function resolveStack(job: Pick<StackPlanContext, 'ports' | 'op' | 'call' | 'params' | 'run' | 'line'>, stackOp: StackOp): Promise<ResolvedStack> {
   const stack = stackOp.of(job.params);
   const identity = stackIdentity(job.op.adapter, job.call.identity, stack);
   return withPolicyBackend(job, { stack, identity, given: stackSpecOf(job.line.spec), commit: job.run.commit, masks: [] });
@@ -45,7 +45,7 @@ export function resolveStack(job: Pick<StackPlanContext, 'world' | 'op' | 'call'
  * @param isReadValid passed by scans only.
  */
 export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadValid?: () => Promise<boolean>): Promise<JobOutcome> {
-  const { world: ports, run, line } = job;
+  const { ports, run, line } = job;
   const resolved = await resolveStack(job, stackOp);
   const problem = secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'blocked', problem } };
@@ -101,7 +101,7 @@ const discardedScan = { looked: 'busy', resources: [] } as const;
 const unexpectedApply = { code: 'INTERNAL', message: 'A tool job reported an apply, but only a plan was requested.' } as const;
 
 async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, plan: StackPlan, toolResult: Pick<LineResult, 'stack'>): Promise<JobOutcome> {
-  const { world: ports, run, line, op } = job;
+  const { ports, run, line, op } = job;
   const { identity } = resolved;
   const { effects, seen } = stackEffects(identity, plan);
   const writes = effects.some(isWrite);
@@ -126,17 +126,14 @@ async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, pla
 }
 
 /** Refuses changes to a stack with another owner before approval is requested. Reading such a stack unchanged is allowed. */
-async function checkOwnership(
-  { world: ports, run, scope, line, op, ledger }: StackPlanContext,
-  { identity, stack }: ResolvedStack,
-): Promise<Problem | undefined> {
+async function checkOwnership({ ports, run, scope, line, op, ledger }: StackPlanContext, { identity, stack }: ResolvedStack): Promise<Problem | undefined> {
   if (isScan(run.kind)) return undefined;
   const own = { scope, line: line.spec.id };
   const { owner } = await readOwnership(ports, { ...own, run: run.id, ledger, predecessor: run.predecessor }, identity);
   return owner.by === 'other' ? stackOwnedByOther(op, stack, identity, owner, own) : undefined;
 }
 
-async function storeSavedPlan({ world: ports }: StackPlanContext, { saved }: StackPlan): Promise<EncryptedArtifact | undefined> {
+async function storeSavedPlan({ ports }: StackPlanContext, { saved }: StackPlan): Promise<EncryptedArtifact | undefined> {
   if (!saved) return undefined;
   return storeEncryptedObject(requireToolPorts(ports), `${savedPlansPrefix}${saved.sha256}/`, ports.ids.fresh(), Buffer.from(saved.bytes, 'base64'));
 }
@@ -151,7 +148,7 @@ function statusOf({ changes }: Pick<StackPlan, 'changes'>, entry: Entry | undefi
 
 /** Result for a stack that cannot be planned until other lines are applied. It needs a new approval then. */
 export async function waitingStack(
-  job: Pick<StackPlanContext, 'world' | 'op' | 'call' | 'params' | 'run' | 'line'>,
+  job: Pick<StackPlanContext, 'ports' | 'op' | 'call' | 'params' | 'run' | 'line'>,
   stackOp: StackOp,
   waitsFor: readonly string[],
 ): Promise<LineResult> {

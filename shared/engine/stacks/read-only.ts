@@ -13,7 +13,7 @@ import { runForPlan } from './run.ts';
  * so their consumers wait. Never fails the line.
  */
 export async function readUnselectedStack(job: StackPlanContext, stackOp: StackOp): Promise<JobOutcome> {
-  const { world: ports, line, op } = job;
+  const { ports, line, op } = job;
   if (line.spec.dependants.length === 0 || leaves(job.params).some(({ value }) => value.kind !== 'known')) return { result: unselectedResult };
   const hand = await resolveStack(job, stackOp);
   if (secretInIdentity(ports, 'The name of a stack', [hand.identity.key]) ?? checkStackRunnable(job, hand)) return { result: unselectedResult };

@@ -18,7 +18,7 @@ export interface StackApplyContext extends ApplyContext {
   readonly hand: ResolvedStack;
 }
 
-export function saveEntry({ world: ports, scope, tenure, run, ledger, line, hand }: StackApplyContext, entry: Entry): Promise<LedgerLine> {
+export function saveEntry({ ports, scope, tenure, run, ledger, line, hand }: StackApplyContext, entry: Entry): Promise<LedgerLine> {
   const { adapter, op, needs } = line.spec;
   return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries: replaced(ledger, hand, entry), adapter, op, needs });
 }
@@ -30,7 +30,7 @@ function replaced(ledger: LedgerLine, hand: ResolvedStack, entry: Entry | undefi
 
 /** Reverts the entry after a job that wrote nothing. If the stack was new in this run, removes its entry and claim. */
 export async function recordNoWrites(job: StackApplyContext, record: ToolRecord | undefined): Promise<void> {
-  const { world: ports, scope, run, line, hand } = job;
+  const { ports, scope, run, line, hand } = job;
   const isNew = (entry: Entry) => entry.run === run.id && entry.cleanAt === undefined && entry.updatedBy === undefined;
   const entry = entryOf(job.ledger, hand.identity);
   const claim = entry && isNew(entry) ? await readClaim(ports, hand.identity) : undefined;
@@ -43,7 +43,7 @@ export async function recordNoWrites(job: StackApplyContext, record: ToolRecord 
  * @param next returns the new entry, or undefined to remove it.
  */
 export async function recordJobEnd(
-  { world: ports, scope, tenure, run, ledger, hand }: StackApplyContext,
+  { ports, scope, tenure, run, ledger, hand }: StackApplyContext,
   record: ToolRecord | undefined,
   next: (entry: Entry) => Entry | undefined,
 ): Promise<void> {

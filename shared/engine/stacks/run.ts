@@ -30,7 +30,7 @@ interface JobRecordStore {
 
 /** Starts or polls a tool job that needs the lease. Its record is in the ledger line. */
 export function runUnderLease(job: StackContext, at: LeasedLine, request: StackRequest): Promise<ToolRunStatus> {
-  const { world: ports, run } = job;
+  const { ports, run } = job;
   const place = ledgerRecordStore({ ...ports, objects: requireToolPorts(ports).objects }, { ...at, stack: request.stack });
   const { found } = place;
   const isOver =
@@ -48,7 +48,7 @@ export function runUnderLease(job: StackContext, at: LeasedLine, request: StackR
 }
 
 /** Whether this round and phase already started a tool job. A started job is followed to its end even if the run has since stopped or gone stale. */
-export async function hasBegunTool(ports: StackContext['world'], run: StackContext['run'], line: RunLine): Promise<boolean> {
+export async function hasBegunTool(ports: StackContext['ports'], run: StackContext['run'], line: RunLine): Promise<boolean> {
   if (line.attempt < 2) return false;
   const external = (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.external;
   return external !== undefined && external.run === run.id && external.round === line.round && external.phase === line.phase;
@@ -57,13 +57,13 @@ export async function hasBegunTool(ports: StackContext['world'], run: StackConte
 /** Starts or polls a plan job. It needs no lease, so its record is in the run line. */
 export function runForPlan(job: StackContext, line: RunLine, request: StackRequest): Promise<ToolRunStatus> {
   return advanceWithRetries(job, line, request, {
-    place: planRecordStore(job.world, line),
+    place: planRecordStore(job.ports, line),
     before: line.again,
     async again(_record, retried) {
       const tries = line.again === undefined ? lacks('tries') : equal('tries', line.again.times);
       const mine = all(equal('round', line.round), equal('phase', line.phase), lacks('result'), has('tool'), tries);
       const change = { set: { again: retried, tries: retried.times }, remove: ['tool'] };
-      if (!(await write(job.world, lineKey(line.run, line.spec.id), change, mine)).won)
+      if (!(await write(job.ports, lineKey(line.run, line.spec.id), change, mine)).won)
         throw new RetryLater(`line ${line.spec.id} is already being planned`, 1);
     },
   });
@@ -78,17 +78,17 @@ async function advanceWithRetries(
   const early = place.found || request.ends ? 0 : untilNextTry(job, before);
   // Respect the retry delay even if another event, such as the end of a job, wakes the line early.
   if (early > 0) return { later: early };
-  const tools = requireToolPorts(job.world);
+  const tools = requireToolPorts(job.ports);
   const { refusal, ...ran } = await advanceToolJob(tools, place, request);
   if (refusal && 'later' in ran)
-    await logEvent(job.world, job.run, 'build refused', { detail: job.world.redactor.mask(`${line.spec.id}: ${refusal.message}`) });
+    await logEvent(job.ports, job.run, 'build refused', { detail: job.ports.redactor.mask(`${line.spec.id}: ${refusal.message}`) });
   if ('later' in ran) {
     if (place.found) await endLockWaitIfRunning(job, line, place.found);
     return ran;
   }
   const { record } = ran;
-  if (record) await storeUnsavedState({ ...job.world, objects: tools.objects }, line.spec.id, record, ran);
-  const now = job.world.clock.now();
+  if (record) await storeUnsavedState({ ...job.ports, objects: tools.objects }, line.spec.id, record, ran);
+  const now = job.ports.clock.now();
   const retried = { since: before?.since ?? now, at: now, times: (before?.times ?? 0) + 1 };
   if (!record || request.ends || refusal?.permanent || !shouldRetry(ran, retried, now, request)) {
     const report = refusal ? { summary: refusal.message } : record && (await runnerReport(tools, record, ran, request.timeLimitMs));
@@ -101,10 +101,10 @@ async function advanceWithRetries(
   return { later: retryDelaySeconds(job) };
 }
 
-const retryDelaySeconds = ({ world: ports }: Pick<StackContext, 'world'>): number => Math.max(1, Math.min(30, Math.floor(ports.timing.leaseTtl / 3000)));
+const retryDelaySeconds = ({ ports }: Pick<StackContext, 'ports'>): number => Math.max(1, Math.min(30, Math.floor(ports.timing.leaseTtl / 3000)));
 
 const untilNextTry = (job: StackContext, before: RetryHistory | undefined): number =>
-  before?.at === undefined ? 0 : Math.ceil((before.at - job.world.clock.now()) / 1000) + retryDelaySeconds(job);
+  before?.at === undefined ? 0 : Math.ceil((before.at - job.ports.clock.now()) / 1000) + retryDelaySeconds(job);
 
 const maxLockWaitMs = 10 * 60_000;
 const maxStarts = 5;

@@ -33,7 +33,7 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
     };
   });
   const classified = seen.map((one) => classify(one, rules, drifted.size > 0));
-  const hasFindings = classified.some(({ told, pending }) => told || pending);
+  const hasFindings = classified.some(({ told: summaries, pending }) => summaries || pending);
   const resources = classified.flatMap((one) => resourceOf(one, hasFindings) ?? []);
   const head = effects.get(stackHeadEffect(identity).address);
   return { looked: 'yes', resources, stack: { ...summarizeDriftRecords(plan.drift, plan.version), ...(head && hasFindings ? { head } : {}) } };
@@ -41,11 +41,11 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
 
 /** Reduces the tool's drift records to the fields that reports use. */
 export function summarizeDriftRecords(records: readonly DriftFields[], version?: string): StackScan {
-  const told = records.map(({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
+  const summaries = records.map(({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }) =>
     withoutUndefined({ address, resourceType, status, unobserved, attributes, attributesUnobserved, ownership, fellBackFrom }),
   );
-  const others = told.filter(({ status }) => !isPlain(status));
-  const plain = told.filter(({ status }) => isPlain(status));
+  const others = summaries.filter(({ status }) => !isPlain(status));
+  const plain = summaries.filter(({ status }) => isPlain(status));
   const [first] = records;
   return {
     ...(first ? { engine: first.engine, read: first.read } : {}),
@@ -98,25 +98,25 @@ function classify(seen: ScanInput, rules: readonly IgnoreRule[], isAnyDrifted: b
 }
 
 function resourceOf(one: ClassifiedResource, hasFindings: boolean): ScannedResource | undefined {
-  const { key, address, effectAddress, effect, shown, drifted, told, ignored } = one;
-  const appliedWithOthers = !told && !one.pending && hasFindings && effect !== undefined;
+  const { key, address, effectAddress, effect, shown, drifted, told: summaries, ignored } = one;
+  const appliedWithOthers = !summaries && !one.pending && hasFindings && effect !== undefined;
   const pending = one.pending || (appliedWithOthers && drifted !== undefined);
-  if (!told && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
+  if (!summaries && !pending && !appliedWithOthers && ignored.length === 0) return undefined;
   const change = changeOf(one, pending);
   return {
     key,
     label: shown?.label ?? address,
     address: effectAddress,
-    ...(told && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
+    ...(summaries && drifted ? { drifted, fingerprint: driftFingerprint(one) } : {}),
     ...(pending ? { pending: true as const } : {}),
     ...(ignored.length > 0 ? { ignored } : {}),
     ...(change ? { change } : {}),
-    ...(effect && (told || pending || appliedWithOthers) ? { effect } : {}),
+    ...(effect && (summaries || pending || appliedWithOthers) ? { effect } : {}),
   };
 }
 
-function changeOf({ key, address, shown, drifted, told, fields }: ClassifiedResource, pending: boolean): ShownChange | undefined {
-  if (pending || !told) return pending ? shown : undefined;
+function changeOf({ key, address, shown, drifted, told: summaries, fields }: ClassifiedResource, pending: boolean): ShownChange | undefined {
+  if (pending || !summaries) return pending ? shown : undefined;
   const kind = shown?.kind ?? (drifted === 'missing' ? 'create' : 'update');
   return { ...(shown ?? { key, label: address }), kind, fields };
 }

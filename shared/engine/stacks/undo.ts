@@ -51,19 +51,19 @@ export async function undoStacks(base: StackUndoContext, only: (entry: Entry) =>
 }
 
 async function undoStack(job: StackUndoContext, entry: Entry): Promise<{ readonly ledger: LedgerLine } | JobOutcome> {
-  const claim = await readClaim(job.world, entry);
+  const claim = await readClaim(job.ports, entry);
   const isOurs = claim?.scope === job.scope && claim.line === job.ledger.line;
   const told = previousUndoOutcome(job);
   if (!isOurs) return { ledger: await removeEntry(job, entry, told) };
   const release = async (why: string, record?: ToolRecord, by = job) => {
     const ledger = await removeEntry(by, entry, { ...told, kept: [...told.kept, `${entry.label} (${why})`] }, record);
-    await dropClaim(job.world, entry, claim);
+    await dropClaim(job.ports, entry, claim);
     return { ledger };
   };
   const successor = await findSuccessor(job, entry);
   if (successor) return release(sameState(successor), undefined, await transferOwnership(job, entry, successor));
   if (entry.createdBy === 'adopted') return release(wasThereBefore);
-  const only = destroyableAddresses(withEarlierJob(job.world, entry, job.ledger.left));
+  const only = destroyableAddresses(withEarlierJob(job.ports, entry, job.ledger.left));
   const resolved = resolveFromEntry(job, entry);
   const problem = checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'destroy_failed', problem } };
@@ -71,9 +71,9 @@ async function undoStack(job: StackUndoContext, entry: Entry): Promise<{ readonl
   if ('later' in ran) return ran;
   if (only && 'outcome' in ran && hasForeignResources(job, only, ran.outcome)) return release(unknownOrigin, ran.record);
   if (!('outcome' in ran) || ran.outcome.did !== 'applied') return recordFailedDestroy(job, entry, resolved, ran);
-  const leftovers = (ran.outcome.warnings ?? []).filter(({ code }) => code === 'WORKSPACE_KEPT').map(({ message }) => job.world.redactor.mask(message));
+  const leftovers = (ran.outcome.warnings ?? []).filter(({ code }) => code === 'WORKSPACE_KEPT').map(({ message }) => job.ports.redactor.mask(message));
   const ledger = await removeEntry(job, entry, { ...told, kept: [...told.kept, ...leftovers], destroyed: [...told.destroyed, entry.label] }, ran.record);
-  await dropClaim(job.world, entry, claim);
+  await dropClaim(job.ports, entry, claim);
   return { ledger };
 }
 
@@ -83,7 +83,7 @@ interface Successor {
 }
 
 /** Finds a newer stack in the scope with the same state lineage, as after moving a root module. That stack now owns the resources. */
-async function findSuccessor({ world: ports, scope }: Pick<StackUndoContext, 'world' | 'scope'>, { stack, sequence }: Entry): Promise<Successor | undefined> {
+async function findSuccessor({ ports, scope }: Pick<StackUndoContext, 'ports' | 'scope'>, { stack, sequence }: Entry): Promise<Successor | undefined> {
   const lineage = stack?.state?.lineage;
   if (lineage === undefined) return undefined;
   const all = (await readLedger(ports.table, scope)).flatMap((line) => line.entries.map((entry) => ({ line, entry })));
@@ -92,7 +92,7 @@ async function findSuccessor({ world: ports, scope }: Pick<StackUndoContext, 'wo
 
 /** Marks the successor as created by Lockkeeper before the old entry is dropped, so that its resources can still be destroyed. */
 async function transferOwnership(job: StackUndoContext, entry: Entry, successor: Successor): Promise<StackUndoContext> {
-  const { world: ports, scope, tenure, run, ledger, guard } = job;
+  const { ports, scope, tenure, run, ledger, guard } = job;
   if (entry.createdBy !== 'lockkeeper' || successor.entry.createdBy === 'lockkeeper') return job;
   guard.beforeWrite(ports.timing.storeTimeout);
   const entries = successor.line.entries.map((one) => (one.sequence === successor.entry.sequence ? { ...one, createdBy: 'lockkeeper' as const } : one));
@@ -105,18 +105,18 @@ const wasThereBefore = 'had resources before Lockkeeper first applied it';
 const unknownOrigin = 'was never fully applied, and has resources that Lockkeeper may not have created';
 
 /** Whether the job refused to destroy because its plan included resources not known to be ours. */
-const hasForeignResources = ({ world: ports }: StackUndoContext, only: readonly string[], outcome: ToolOutcome): boolean =>
+const hasForeignResources = ({ ports }: StackUndoContext, only: readonly string[], outcome: ToolOutcome): boolean =>
   outcome.did === 'failed' && outcome.cause === 'not-approved' && unownedAddresses(only, outcome.planned?.changes ?? [], ports.redactor.mask).length > 0;
 
 /** Uses only the entry and the policy, because the plan file may be gone. */
-function resolveFromEntry({ world: ports, line }: Pick<StackUndoContext, 'world' | 'line'>, entry: Entry): ResolvedStack {
+function resolveFromEntry({ ports, line }: Pick<StackUndoContext, 'ports' | 'line'>, entry: Entry): ResolvedStack {
   const { commit, ...stack } = stackOfEntry(ports, entry);
   const { adapter, account, key } = entry;
   return { stack, identity: { adapter, account, key }, given: stackSpecOf(line.spec), commit, masks: [] };
 }
 
 /** Applies the approved destroy plan, if there is one. If the approval has no changes for this stack, nothing is deleted. */
-function buildDestroyCommand({ world: ports, line }: StackUndoContext, { identity }: ResolvedStack, only: readonly string[] | undefined): StackCommand {
+function buildDestroyCommand({ ports, line }: StackUndoContext, { identity }: ResolvedStack, only: readonly string[] | undefined): StackCommand {
   const { approved, stack } = line.spec;
   const destroy = { lock: true, drift: false, destroys: true } as const;
   const owned = only ? { only } : {};
@@ -141,7 +141,7 @@ async function recordFailedDestroy(
   resolved: ResolvedStack,
   ran: Exclude<ToolRunStatus, { later: number }>,
 ): Promise<JobOutcome> {
-  const { world: ports, run, line } = job;
+  const { ports, run, line } = job;
   if ('lost' in ran) {
     await endRecord(job, ran.record, undefined);
     const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
@@ -162,7 +162,7 @@ async function recordFailedDestroy(
 }
 
 async function removeEntry(
-  { world: ports, scope, tenure, run, ledger, guard }: StackUndoContext,
+  { ports, scope, tenure, run, ledger, guard }: StackUndoContext,
   entry: Entry,
   told: UndoOutcome,
   record?: ToolRecord,
@@ -174,14 +174,10 @@ async function removeEntry(
   return saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, told: { ...told, run: run.id }, ...closedRecord(ports, record) });
 }
 
-const closedRecord = (ports: StackUndoContext['world'], record: ToolRecord | undefined): Partial<Pick<LedgerLine, 'external'>> =>
+const closedRecord = (ports: StackUndoContext['ports'], record: ToolRecord | undefined): Partial<Pick<LedgerLine, 'external'>> =>
   record && isJobOpen(record) ? { external: { ...record, ended: ports.clock.now() } } : {};
 
-async function endRecord(
-  { world: ports, scope, tenure, run, ledger }: StackUndoContext,
-  record: ToolRecord | undefined,
-  entry: Entry | undefined,
-): Promise<void> {
+async function endRecord({ ports, scope, tenure, run, ledger }: StackUndoContext, record: ToolRecord | undefined, entry: Entry | undefined): Promise<void> {
   const ended = closedRecord(ports, record);
   if (!ended.external && !entry) return;
   const wanted = entry && identityHash(entry);
@@ -201,7 +197,7 @@ export async function planStackRemoval(
   job: Omit<StackUndoContext, 'tenure' | 'guard' | 'attempt'>,
   only: (entry: Entry) => boolean,
 ): Promise<PlannedRemoval | JobOutcome | undefined> {
-  const { world: ports, run, line } = job;
+  const { ports, run, line } = job;
   const [entry] = newestFirst(job.ledger, (one) => isStackEntry(one) && only(one));
   if (!entry) return undefined;
   const none = { effects: [], changes: [], left: [] };

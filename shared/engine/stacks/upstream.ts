@@ -6,9 +6,9 @@ import type { RunLine } from '../../model/run/run-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/context.ts';
 
-type Linked = Pick<InspectContext, 'world' | 'run' | 'line'>;
+type Linked = Pick<InspectContext, 'ports' | 'run' | 'line'>;
 
-async function upstreamOf({ world: ports, run, line }: Linked): Promise<RunLine[]> {
+async function upstreamOf({ ports, run, line }: Linked): Promise<RunLine[]> {
   const found = await Promise.all((line.spec.links?.upstream ?? []).map((id) => readRunLine(ports.table, run.id, id)));
   return found.filter((one) => one !== undefined);
 }

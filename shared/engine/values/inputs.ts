@@ -18,7 +18,7 @@ import type { RunSecrets } from './run-secrets.ts';
 export type LineDependency = RunLine & { readonly redeploy?: RunLine };
 
 /** The failure of the external event that would have provided the line's outputs. */
-export const eventFailureOf = ({ result, redeploy }: LineDependency): Problem | undefined => result?.externalFailed ?? redeploy?.result?.externalFailed;
+const eventFailureOf = ({ result, redeploy }: LineDependency): Problem | undefined => result?.externalFailed ?? redeploy?.result?.externalFailed;
 
 /** `dead`: a dependency will not succeed in this round. */
 export type DependencyState =

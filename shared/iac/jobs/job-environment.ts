@@ -6,7 +6,7 @@ export const tokenVariable = 'LOCKKEEPER_TOOL_TOKEN';
 export const purposeVariable = 'LOCKKEEPER_TOOL_PURPOSE';
 export const bucketVariable = 'BUCKET_NAME';
 /** Set by CodeBuild and its emulator. */
-export const jobVariable = 'CODEBUILD_BUILD_ID';
+const jobVariable = 'CODEBUILD_BUILD_ID';
 
 /** A job's identity and mailbox location. */
 export interface JobEnvironment {

@@ -46,7 +46,7 @@ export type ToolJobProgress = ({ readonly later: number } | (ToolJobResult & { r
 };
 
 /** How long a job may wait in the runner's queue, ms. */
-export const queueMargin = 15 * 60_000;
+const queueMargin = 15 * 60_000;
 
 /**
  * Advances a line's tool job by one step: record, start, `hello`, encrypted `input`, `result` (P9). Safe to repeat, to run concurrently and to

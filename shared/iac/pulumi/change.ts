@@ -26,7 +26,7 @@ export interface DisplayOptions {
 export const rootType = 'pulumi:pulumi:Stack';
 
 /** The `type` of a change to a stack output. */
-export const outputType = 'output';
+const outputType = 'output';
 
 /**
  * Converts preview steps to one change per changed resource or output, excluding the root resource. Sorts by address, because Pulumi's order

@@ -71,8 +71,9 @@ function actionIn({ op, old }: PulumiStep): StackAction {
 /** Whether the step deletes a copy left by an earlier replacement. The copy has the same URN as its successor. */
 function deletesDeposedCopy(step: PulumiStep, all: readonly PulumiStep[]): boolean {
   if (!deleteOps.has(step.op)) return false;
-  const made = all.find(({ op }) => createOps.has(op) && op !== 'create');
-  if (step.op === 'delete-replaced') return made === undefined || (step.old !== undefined && made.old !== undefined && step.old.id !== made.old.id);
+  const replacementStep = all.find(({ op }) => createOps.has(op) && op !== 'create');
+  if (step.op === 'delete-replaced')
+    return replacementStep === undefined || (step.old !== undefined && replacementStep.old !== undefined && step.old.id !== replacementStep.old.id);
   return step.old?.deposed === true;
 }
 

@@ -98,7 +98,7 @@ function expandReplacements(steps: readonly PulumiStep[], saved: Json | undefine
  * detect drift.
  * @throws UnreadableError
  */
-export function savedSteps(plan: Json): ReadonlyMap<string, readonly string[]> {
+function savedSteps(plan: Json): ReadonlyMap<string, readonly string[]> {
   const root = rootNode(plan);
   mapIn(childNode(root, 'manifest'));
   return new Map(

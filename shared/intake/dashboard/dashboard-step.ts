@@ -18,7 +18,7 @@ export async function dashboardStep(ports: Ports, { tick: sk, group }: Dashboard
 }
 
 /** Processes a new request, or updates one from its run's state. Idempotent. @param sk the request item's sort key. */
-export async function advanceDashboardRequest(ports: Ports, repository: string, sk: string): Promise<void> {
+async function advanceDashboardRequest(ports: Ports, repository: string, sk: string): Promise<void> {
   const item = await ports.table.get({ pk: dashboardPartition(repository), sk });
   if (!item) return ports.log.warn('queue message refers to an unknown dashboard request', { repository, tick: sk });
   const request: DashboardRequest = parseDashboardRequest(item);

@@ -17,7 +17,7 @@ import { resumeDashboardRequest, startRequestedRun } from './start-requested-run
 import { validateDashboardRequest } from './validate-request.ts';
 
 /** A request expires unless its run starts applying within this time. */
-export const dashboardRequestLifetimeMs = 3_600_000;
+const dashboardRequestLifetimeMs = 3_600_000;
 /** How long to retry while GitHub is unavailable. A request is never authorized without a lookup. */
 const codeHostRetryMs = 600_000;
 
@@ -69,7 +69,7 @@ async function repositoryOf(ports: Ports, id: string): Promise<Repository | unde
 }
 
 /** Handles the rescan checkbox: scans every row, and every default-branch environment that has no row yet. */
-export async function rescanAll(ports: Ports, request: DashboardRequest, sk: string, repository: Repository, login: string): Promise<Problem | undefined> {
+async function rescanAll(ports: Ports, request: DashboardRequest, sk: string, repository: Repository, login: string): Promise<Problem | undefined> {
   const refused = await checkWriteAccess(ports, repository, login);
   if (refused) return refused;
   const commit = await ports.codeHost.defaultTip(repository);

@@ -36,7 +36,7 @@ export interface CheckboxRun {
  * Finds the checkbox's unfinished run, so that concurrent requesters share it, or else the next free run id. A redelivered request gets its
  * original run, even if finished.
  */
-export async function findCheckboxRun(ports: Pick<BasePorts, 'table'>, request: DashboardRequest, sk: string): Promise<CheckboxRun> {
+async function findCheckboxRun(ports: Pick<BasePorts, 'table'>, request: DashboardRequest, sk: string): Promise<CheckboxRun> {
   for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
     const start = startOf(request, attempt);
     const id = runIdOf(start, { plan: { name: request.plan }, environment: request.environment });

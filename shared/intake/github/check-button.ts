@@ -31,13 +31,16 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
   const problem = pressed.verb === 'reconcile' ? await reconcile(ports, event, run) : await decide(ports, event, run, pressed);
   if (!problem) return;
   ports.log.info('refused a check button click', { intake: event.id, run: run.id, verb: pressed.verb, code: problem.code });
-  const asked = pressed.verb === 'reconcile' ? pressed.verb : `${pressed.verb} ${pressed.digest}`;
+  const commandText = pressed.verb === 'reconcile' ? pressed.verb : `${pressed.verb} ${pressed.digest}`;
   // Reload the run, because the decision may have advanced it.
   const current = (await readRun(ports.table, run.id)) ?? run;
   await publishNote(
     ports,
     current,
-    refusedCommandText({ author: event.sender.login, asked, problem: maskProblem(ports, problem), stack: ports.stackName }, run.pullRequest !== undefined),
+    refusedCommandText(
+      { author: event.sender.login, asked: commandText, problem: maskProblem(ports, problem), stack: ports.stackName },
+      run.pullRequest !== undefined,
+    ),
     id,
   );
 }

@@ -27,8 +27,8 @@ export async function handleDecisionComment(ports: Ports, event: CommentEvent, d
   if (!problem) return;
   const { id, sender, comment } = event;
   ports.log.info('refused a decision comment', { intake: id, code: problem.code });
-  const asked = `${decision.verdict} ${decision.digest}`;
-  const { marker, body } = renderRefusedCommand(id, { author: sender.login, asked, problem: maskProblem(ports, problem), stack: ports.stackName });
+  const commandText = `${decision.verdict} ${decision.digest}`;
+  const { marker, body } = renderRefusedCommand(id, { author: sender.login, asked: commandText, problem: maskProblem(ports, problem), stack: ports.stackName });
   await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
 }
 
@@ -79,9 +79,9 @@ async function findPendingRequest(
  * webhook must not decide the new request. For a repeated plan, comments within the clock skew are refused too.
  */
 async function checkCommentTime({ table, timing }: Ports, { run, q, digest }: PendingApproval, posted: number): Promise<Problem | undefined> {
-  const asked = await listRequestsForPlan(table, digest);
-  const askedAt = Date.parse(asked.find((one) => one.run === run.id && one.q === q)?.askedAt ?? '');
-  const [second, isRepeated] = [1000, asked.length > 1];
+  const commandText = await listRequestsForPlan(table, digest);
+  const askedAt = Date.parse(commandText.find((one) => one.run === run.id && one.q === q)?.askedAt ?? '');
+  const [second, isRepeated] = [1000, commandText.length > 1];
   // GitHub timestamps have one-second precision.
   const from = isRepeated ? askedAt + timing.skew : Math.floor(askedAt / second) * second;
   if (posted >= from) return undefined;

@@ -1,4 +1,5 @@
 import type { CleanUpMessage } from '../../../events/control-message.ts';
+import { controlFormat } from '../../../events/control-message.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -40,7 +41,7 @@ export async function cleanUp(ports: Ports, { after }: Pick<CleanUpMessage, 'aft
 
 async function queueNextBatch(ports: Ports, counts: Counts, after: Cursor): Promise<void> {
   ports.log.info('clean-up batch finished', counts);
-  await ports.queues.control({ format: 4, look: 'left', after, group: 'schedule' });
+  await ports.queues.control({ format: controlFormat.cleanUp, look: 'left', after, group: 'schedule' });
 }
 
 /** Lists the repositories this installation serves, sorted by id. A renamed repository appears once. */

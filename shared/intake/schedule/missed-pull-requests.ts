@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { controlFormat } from '../../../events/control-message.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
@@ -99,6 +100,6 @@ async function record(ports: Ports, repository: Repository, pull: OpenPullReques
   const { won } = await write(ports, runKey(event.id), { put: { ...event } }, absent);
   if (!won) return false;
   ports.log.warn('found a pull request with a missed webhook', { intake: event.id, repository: repository.id, pullRequest: number });
-  await ports.queues.control({ format: 1, run: event.id, group: repository.id });
+  await ports.queues.control({ format: controlFormat.wake, run: event.id, group: repository.id });
   return true;
 }

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
+import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -49,7 +49,7 @@ function dashboardRunNotRetryable(): LockkeeperError {
 
 function runNotOver(run: Run): LockkeeperError {
   const short = run.id.slice(0, 12);
-  if (!isAwaitingApproval(run)) return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${run.phase}).` });
+  if (!isAwaitingApproval(run)) return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is still running (${phaseLabels[run.phase]}).` });
   const digest = run.question?.digest.slice(0, 12) ?? '';
   const hint = `Run \`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\` first.`;
   return new LockkeeperError({ code: 'RUN_NOT_OVER', message: `Run ${short} is waiting for approval of plan ${digest}.`, hint });

@@ -39,7 +39,7 @@ export async function resolveScopeIntents(ports: Ports, run: Run, tenure: Tenure
   for (const line of ledger) {
     const callOf = entryCalls(ports, run, line.line, secrets, guard);
     try {
-      resolved.push(await resolveIntents({ world: ports, run, scope, tenure, guard, ledger: line, callOf }));
+      resolved.push(await resolveIntents({ ports, run, scope, tenure, guard, ledger: line, callOf }));
     } catch (error) {
       if (!(error instanceof LockkeeperError) || (retryableCodes.has(error.code) && !(await busyTooLong(ports, run, error.problem)))) throw error;
       const message = `Could not check whether an interrupted create of line ${line.line} succeeded: ${ports.redactor.mask(error.message)}`;

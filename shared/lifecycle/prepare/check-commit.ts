@@ -82,7 +82,7 @@ export async function checkCommitAge(ports: Ports, run: Run, head: Head): Promis
 }
 
 /** Only a pull request's head or a branch tip may recreate a destroyed scope (P5). A branch unknown to the code host is allowed. */
-export async function checkTombstone(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
+async function checkTombstone(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
   if (!head.tombstone || followsBranch(run)) return { is: 'apply' };
   const tip = await ports.codeHost.branchTip(run.repository, run.branch);
   if (tip === undefined || tip === run.commit) return { is: 'apply' };

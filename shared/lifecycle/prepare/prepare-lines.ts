@@ -157,7 +157,7 @@ function specOf(ports: Ports, run: Run, line: ActiveLine, order: number, account
 }
 
 /** Returns the paths from this op's `drift.show` entries (`<adapter>.<op>#<path>`). */
-export function shownPaths({ show = [] }: Pick<DriftPolicy, 'show'>, { adapter, op }: { readonly adapter: string; readonly op: string }): string[] {
+function shownPaths({ show = [] }: Pick<DriftPolicy, 'show'>, { adapter, op }: { readonly adapter: string; readonly op: string }): string[] {
   const type = `${adapter}.${op}#`;
   return show.filter((one) => one.startsWith(type)).map((one) => one.slice(type.length));
 }

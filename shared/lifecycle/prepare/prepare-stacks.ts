@@ -16,7 +16,7 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
-export function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): StackSpec {
+function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): StackSpec {
   const { stacks, drift } = environmentPolicy(policy, run.environment);
   const { env = {}, secrets = {}, planRole, applyRole, timeLimitMs = defaultTimeLimitMs } = stacks ?? {};
   return {
@@ -41,7 +41,7 @@ const defaultTimeLimitMs = 3_600_000;
 /** Addresses of the secrets that an environment's tools are given. */
 export const stackSecrets = (policy: Policy, run: Pick<Run, 'environment' | 'options'>): readonly string[] => Object.values(stackSpec(policy, run).secrets);
 
-export const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean => entries.some(({ stack }) => stack !== undefined);
+const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean => entries.some(({ stack }) => stack !== undefined);
 
 /**
  * Adds tool settings and the approved saved plan to stack lines. Each phase carries the saved plan over from the previous one, so a recheck's

@@ -16,7 +16,7 @@ export interface LeasedScope {
 
 /** An ownership transfer under both scopes' leases. `guard` enforces the earlier deadline. */
 export interface Transfer {
-  readonly world: Ports;
+  readonly ports: Ports;
   readonly run: string;
   readonly from: LeasedScope;
   readonly to: LeasedScope;
@@ -39,29 +39,29 @@ interface TransferItem {
 export async function transferLine(job: Transfer, old: LedgerLine): Promise<number> {
   const items = await transferableEntries(job, old);
   if (items.length === 0) return 0;
-  const overrides = await readOverrides(job.world.table, job.from.scope, old.line);
-  for (const override of overrides) await copyOverride(job.world, override, job.to.scope);
+  const overrides = await readOverrides(job.ports.table, job.from.scope, old.line);
+  for (const override of overrides) await copyOverride(job.ports, override, job.to.scope);
   // mutation-point: transfer.copy-entries
   if (!(await copyInto(job, old, items))) return 0;
   // mutation-point: transfer.swap-claims
   for (const one of items) await transferClaim(job, one, old.line);
   await removeOriginals(job, old, items);
-  for (const override of overrides) await consumeOverride(job.world, job.from.scope, job.run, override);
+  for (const override of overrides) await consumeOverride(job.ports, job.from.scope, job.run, override);
   return items.length;
 }
 
 /** Includes entries whose claim an interrupted attempt has already moved. */
-async function transferableEntries({ world: ports, from, to }: Transfer, { line, entries }: LedgerLine): Promise<TransferItem[]> {
-  const deeds = entries.filter(isOneTimeEntry).map((entry) => ({ entry }));
+async function transferableEntries({ ports, from, to }: Transfer, { line, entries }: LedgerLine): Promise<TransferItem[]> {
+  const oneTimeEntries = entries.filter(isOneTimeEntry).map((entry) => ({ entry }));
   const resources = entries.filter((entry) => !isOneTimeEntry(entry));
   const claimed = await Promise.all(resources.map(async (entry) => ({ entry, claim: await readClaim(ports, entry) })));
   const items = claimed.flatMap(({ entry, claim }) => (claim && claim.line === line && [from.scope, to.scope].includes(claim.scope) ? [{ entry, claim }] : []));
-  return [...items, ...deeds];
+  return [...items, ...oneTimeEntries];
 }
 
 /** Returns false if the entries do not fit in the target item. A copy whose claim has already moved is newer than its original and is kept. */
 async function copyInto(job: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<boolean> {
-  const { world: ports, to, run, guard } = job;
+  const { ports, to, run, guard } = job;
   const line = await ensureTargetLine(job, old);
   const held = new Map(line.entries.map((entry) => [identityHash(entry), entry]));
   for (const { entry, claim } of items) {
@@ -78,7 +78,7 @@ async function copyInto(job: Transfer, old: LedgerLine, items: readonly Transfer
 }
 
 /** Checks the deadline just before the insert, because fencing cannot reject the creation of an item (P4). */
-async function ensureTargetLine({ world: ports, to, run, guard }: Transfer, old: LedgerLine): Promise<LedgerLine> {
+async function ensureTargetLine({ ports, to, run, guard }: Transfer, old: LedgerLine): Promise<LedgerLine> {
   const found = await readLedgerLine(ports.table, to.scope, old.line);
   if (found) return found;
   guard.beforeWrite(ports.timing.storeTimeout);
@@ -90,13 +90,13 @@ async function ensureTargetLine({ world: ports, to, run, guard }: Transfer, old:
   return created;
 }
 
-async function transferClaim({ world: ports, to, guard }: Transfer, { entry, claim }: TransferItem, line: string): Promise<void> {
+async function transferClaim({ ports, to, guard }: Transfer, { entry, claim }: TransferItem, line: string): Promise<void> {
   if (claim === undefined || claim.scope === to.scope) return;
   guard.beforeWrite(ports.timing.storeTimeout);
   if (!(await moveClaim(ports, entry, claim, line, to.scope))) throw new LedgerConflict(`the claim on ${entry.key} was changed by another run`);
 }
 
-async function removeOriginals({ world: ports, from, run, guard }: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<void> {
+async function removeOriginals({ ports, from, run, guard }: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<void> {
   guard.beforeWrite(ports.timing.storeTimeout);
   const gone = new Set(items.map(({ entry }) => identityHash(entry)));
   const entries = old.entries.filter((entry) => !gone.has(identityHash(entry)));

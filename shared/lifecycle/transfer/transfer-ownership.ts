@@ -81,7 +81,7 @@ async function transferLines(ports: Ports, run: Run, to: LeasedScope, from: Leas
   const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: new Date(ports.clock.now()).toISOString() };
   await saveHead(ports, from.scope, from.tenure, head, { supersededBy });
   let moved = 0;
-  for (const line of await readLedger(ports.table, from.scope)) moved += await transferLine({ world: ports, run: run.id, from, to, guard }, line);
+  for (const line of await readLedger(ports.table, from.scope)) moved += await transferLine({ ports, run: run.id, from, to, guard }, line);
   return moved;
 }
 

@@ -29,7 +29,7 @@ export function formatCheckboxMarker({ box, plan, environment, line, run, digest
 }
 
 const opening = '<!-- lockkeeper:';
-const boxStart = /^- \[([ xX])\] /;
+const checkboxPrefix = /^- \[([ xX])\] /;
 const marked = /^<!-- lockkeeper:(apply|repair|rescan) ((?:[a-z]+="[A-Za-z0-9%._!~*'()]*" )+)-->$/;
 
 export interface ParsedCheckbox {
@@ -41,7 +41,7 @@ export interface ParsedCheckbox {
 export function parseCheckboxes(body: string): ParsedCheckbox[] {
   const seen = new Map<string, ParsedCheckbox>();
   for (const line of withLineFeeds(body).split('\n')) {
-    const [, mark] = boxStart.exec(line) ?? [];
+    const [, mark] = checkboxPrefix.exec(line) ?? [];
     const at = line.lastIndexOf(opening);
     const marker = mark === undefined || at < 0 ? undefined : parseMarker(line.slice(at).trimEnd());
     if (!marker) continue;

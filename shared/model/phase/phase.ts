@@ -29,6 +29,19 @@ export const phaseTraits: Readonly<Record<Phase, PhaseTraits>> = {
 
 export const cancellablePhases: readonly Phase[] = (Object.keys(phaseTraits) as Phase[]).filter((phase) => phaseTraits[phase].cancellable);
 
+/** Completes "the run is …" in messages. */
+export const phaseLabels: Readonly<Record<Phase, string>> = {
+  preparing: 'preparing',
+  planning: 'planning',
+  awaiting: 'waiting for approval',
+  guarding: 'checking its approval',
+  applying: 'applying',
+  'rolling-back': 'rolling back',
+  settling: 'finishing',
+  waiting: 'waiting for an event',
+  done: 'done',
+};
+
 type InPhase = { readonly phase: Phase };
 
 export const isIdle = ({ phase }: InPhase): boolean => phaseTraits[phase].idle === true;

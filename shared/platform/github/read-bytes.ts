@@ -1,5 +1,5 @@
 /** Well above the 4 MiB plan file limit and any list page. */
-export const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
 export class ResponseTooLarge extends Error {
   override readonly name = 'AnswerTooLarge';

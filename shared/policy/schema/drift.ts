@@ -3,8 +3,8 @@ import { durationMs, durationPattern } from './duration.ts';
 import { durationHint, patternString } from './fields.ts';
 
 /** The schedule runs every 15 minutes, so scans cannot be more frequent. */
-export const minScanInterval = '15m';
-export const maxScanInterval = '30d';
+const minScanInterval = '15m';
+const maxScanInterval = '30d';
 export const defaultScanInterval = '24h';
 
 const scan = patternString(durationPattern, `${durationHint} \`6h\``, '6h').refine(

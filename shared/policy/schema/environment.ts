@@ -11,9 +11,9 @@ export const defaultExpires = '24h';
 /** An older plan is unlikely to match the live state. */
 export const maxExpires = '14d';
 /** With more required approvals, absent approvers would block releases. */
-export const maxRequired = 10;
+const maxRequired = 10;
 /** Bounds how long a scope stays locked after a worker crashes. */
-export const maxLease = '24h';
+const maxLease = '24h';
 const expires = patternString(durationPattern, `${durationHint} \`24h\``, defaultExpires).refine(
   (text) => durationMs(text) <= durationMs(maxExpires),
   `an approval request must expire in \`${maxExpires}\` or less`,

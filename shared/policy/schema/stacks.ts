@@ -5,7 +5,7 @@ import { durationHint, patternString, variable } from './fields.ts';
 
 /** Time limit for one run of an infrastructure tool. */
 export const defaultTimeLimit = '1h';
-export const maxTimeLimit = '7h';
+const maxTimeLimit = '7h';
 
 const secretAddress = patternString(
   /^(?:env:\/\/[A-Za-z_][A-Za-z0-9_]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,

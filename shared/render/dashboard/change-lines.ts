@@ -6,10 +6,10 @@ import { sideMarkup } from '../text/side.ts';
 import { driftedLabels, runName } from './row-text.ts';
 
 /** Renders a deletion or replacement. A row shows either all of these or none. */
-export const destructiveLine = (one: PendingChange): string =>
+const destructiveLine = (one: PendingChange): string =>
   `* ⚠️ **${one.change.replaces ? 'REPLACE' : 'DELETE'}** ${code(one.change.label)}, line ${code(one.line)}${one.change.replaces ? ` (${replaceSymbol(one.change)}): ${fields(one).join(', ')}` : ''}\n`;
 
-export const changeLine = (one: PendingChange): string => {
+const changeLine = (one: PendingChange): string => {
   const since = one.firstSeen === undefined ? '' : ` (first detected ${formatUtc(one.firstSeen)})`;
   const also = one.drifted === undefined ? '' : `, also ${driftedLabels[one.drifted]}${since}`;
   const listed = fields(one);

@@ -126,8 +126,8 @@ function rowParts(row: Row, data: DashboardData, left: number): RowPart[] {
   const head = `\n${headOf(row, data.at)}\n${notesOf(row, data.at)
     .map((note) => `\n${note}\n`)
     .join('')}`;
-  const boxes = renderRowCheckboxes(row, data);
-  const named: RowPart = { rows: [row], ...fixedPart(`${head}${boxes.length === 0 ? '' : `\n${boxes.join('')}`}`, rank.row[state]) };
+  const checkboxes = renderRowCheckboxes(row, data);
+  const named: RowPart = { rows: [row], ...fixedPart(`${head}${checkboxes.length === 0 ? '' : `\n${checkboxes.join('')}`}`, rank.row[state]) };
   const { destructive, others } = pendingLines(row);
   const drifted = (row.drift?.resources ?? []).map(driftLine);
   // Share the remaining space equally among the remaining rows.

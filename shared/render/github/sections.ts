@@ -78,12 +78,12 @@ export function linesTable(report: RunReport): Block {
 
 /** Shows counts for a line with several change types, because its status names only one. */
 function plannedStyle(line: LineReport, report: RunReport): Pick<StatusStyle, 'glyph' | 'word'> {
-  const words = lineStyle(line, report);
-  if (words !== statusStyles[line.status] || !planned.has(line.status)) return words;
+  const statusStyle = lineStyle(line, report);
+  if (statusStyle !== statusStyles[line.status] || !planned.has(line.status)) return statusStyle;
   const counts = countByChangeType(lineChanges(line));
-  const { glyph } = isReplaced(line) ? { glyph: '♻️' } : words;
+  const { glyph } = isReplaced(line) ? { glyph: '♻️' } : statusStyle;
   if (counts.length > 1) return { glyph, word: counts.map(([type, n]) => `${type} ${n}`).join(', ') };
-  return { glyph, word: isReplaced(line) ? 'replace' : words.word };
+  return { glyph, word: isReplaced(line) ? 'replace' : statusStyle.word };
 }
 
 const planned: ReadonlySet<LineReport['status']> = new Set(['create', 'update', 'delete', 'adopt']);

@@ -29,7 +29,7 @@ import { countsOf, maxCardRows, rowsOf } from './rows.ts';
 const maxNameLength = 120;
 
 /** The dialog shown before approving destructive changes. Lists as many resources as fit. */
-export function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'] {
+function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'] {
   const destructive = planned.filter(({ type }) => isDestructive(type));
   if (destructive.length === 0) return undefined;
   const replaced = destructive.filter(({ type }) => type === 'replace').length;

@@ -119,7 +119,7 @@ function changedValuesText(moved: readonly ChangedValues[], { label }: ResourceL
 }
 
 /** Describes how the new plan differs from the approved one. */
-export function replannedText({ differs, different, moved = [] }: PlanStale, known: ResourceLabels = resourceLabelsOf()): string {
+function replannedText({ differs, different, moved = [] }: PlanStale, known: ResourceLabels = resourceLabelsOf()): string {
   const values = moved.length === 0 ? '' : changedValuesText(moved, known);
   if (differs) return `the actions differ${differencesText(different, known)}${values === '' ? '' : `. Other values also changed${values}`}.`;
   return values === '' ? 'the same changes, based on the new state.' : `the same actions, with different values${values}.`;

@@ -20,7 +20,7 @@ export const statusStyles: Readonly<Record<LineStatus, StatusStyle>> = {
   adopt: { glyph: '🫱', symbol: '~', word: 'adopt', tone: 'done' },
   unchanged: { glyph: '▫️', symbol: '=', word: 'unchanged', tone: 'same' },
   pending: { glyph: '⏳', symbol: '?', word: 'pending', tone: 'open' },
-  todo: { glyph: '✋', symbol: '?', word: 'manual step', tone: 'open' },
+  todo: { glyph: '✋', symbol: '?', word: 'to confirm', tone: 'open' },
   run: { glyph: '▶️', symbol: '+', word: 'run', tone: 'done' },
   blocked: { glyph: '⛔', symbol: '!', word: 'blocked', tone: 'bad' },
   error: { glyph: '❌', symbol: '!', word: 'error', tone: 'bad' },
@@ -71,7 +71,7 @@ export const changeLabel = ({ kind, adopts, as }: Pick<ShownChange, 'kind' | 'ad
   adopts ? 'adopt' : as ? stateChangeLabels[as] : kind;
 
 /** Operations that change only a tool's state, not the resource. */
-export const stateChangeLabels: Readonly<Record<NonNullable<ShownChange['as']>, string>> = {
+const stateChangeLabels: Readonly<Record<NonNullable<ShownChange['as']>, string>> = {
   import: 'import',
   forget: 'forget (not delete)',
   move: 'move',

@@ -3,7 +3,7 @@ import type { ShownChange } from '../../model/op/op.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 
 /** In display order, most destructive first. */
-export const changeTypes = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
+const changeTypes = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
 export type ChangeType = (typeof changeTypes)[number];
 
 export interface PlannedChange {

@@ -1,3 +1,4 @@
+import { controlFormat } from '../../../events/control-message.ts';
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import { checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';
@@ -52,7 +53,7 @@ export async function collectDashboardRequests(
  */
 async function loadMarkerValidator({ table }: Ports, { id }: Repository, edits: readonly IssueEdit[]): Promise<(marker: CheckboxMarker) => boolean> {
   const rows = new Set((await readRows(table, id)).map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])));
-  const answered = currentCheckboxNumbers(await readDashboardRequests(table, id));
+  const checkboxNumbers = currentCheckboxNumbers(await readDashboardRequests(table, id));
   const wrote = new Set(edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '') : [])).map(({ marker }) => formatCheckboxMarker(marker)));
   return (marker) => {
     const { box, plan, environment, line, run, digest, no } = marker;
@@ -60,7 +61,7 @@ async function loadMarkerValidator({ table }: Ports, { id }: Repository, edits: 
       box === 'rescan'
         ? plan === '' && environment === '' && run === rescanRun && digest === rescanDigest(id)
         : rows.has(JSON.stringify([plan, environment, line]));
-    return isKnown && (no <= (answered.get(checkboxKey(marker)) ?? 0) || wrote.has(formatCheckboxMarker(marker)));
+    return isKnown && (no <= (checkboxNumbers.get(checkboxKey(marker)) ?? 0) || wrote.has(formatCheckboxMarker(marker)));
   };
 }
 
@@ -68,7 +69,7 @@ async function loadMarkerValidator({ table }: Ports, { id }: Repository, edits: 
 const withOverlap = (at: string): string => `${new Date(Date.parse(at) - 120_000).toISOString().slice(0, 19)}Z`;
 
 const wake = ({ queues }: Pick<Ports, 'queues'>, repository: Repository, id: string): Promise<void> =>
-  queues.control({ format: 5, look: 'dashboard', tick: `${dashboardRequestPrefix}${id}`, group: repository.id });
+  queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: `${dashboardRequestPrefix}${id}`, group: repository.id });
 
 /** Records checked checkboxes whose author is not in the edit history. They start nothing until the author is known. */
 async function recordUnattributed(ports: Ports, { repository, issue }: IssueContext, isOurs: (marker: CheckboxMarker) => boolean): Promise<void> {

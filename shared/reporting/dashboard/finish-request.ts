@@ -1,3 +1,4 @@
+import { controlFormat } from '../../../events/control-message.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -22,7 +23,7 @@ export async function refuseDashboardRequest(ports: Ports, request: DashboardReq
 const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = { apply: 'Apply', repair: 'Repair', rescan: 'Rescan all' };
 
 /** Formats a problem for the requester as masked Markdown. */
-export function requestResultText(ports: Pick<Ports, 'redactor'>, { box, plan, environment, line }: DashboardRequest, problem: Problem): string {
+function requestResultText(ports: Pick<Ports, 'redactor'>, { box, plan, environment, line }: DashboardRequest, problem: Problem): string {
   const where = box === 'rescan' ? '' : ` of ${line === undefined ? '' : `stack **${prose(line)}** of `}**${prose(plan)}** in **${prose(environment)}**`;
   return `${checkboxLabels[box]}${where}: ${problemText(maskProblem(ports, problem), false)}`;
 }
@@ -58,5 +59,6 @@ async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<
 /** Queues every dashboard request that started or approved the run. Idempotent. */
 export async function wakeDashboardRequests(ports: Pick<Ports, 'table' | 'queues'>, run: Pick<Run, 'id' | 'repository' | 'options' | 'board'>): Promise<void> {
   if (!isDashboardRun(run) && !run.board) return;
-  for (const { tick } of await readRequesters(ports.table, run)) await ports.queues.control({ format: 5, look: 'dashboard', tick, group: run.repository.id });
+  for (const { tick } of await readRequesters(ports.table, run))
+    await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick, group: run.repository.id });
 }

@@ -81,8 +81,8 @@ function previewOf(before: RowContent, { lines, partial }: Findings, source: Sou
 function driftAndCheckOf(before: RowContent, findings: Findings, source: Source, unscanned: UnscannedLines): RowPatch {
   const { lines, partial } = findings;
   const known = before.drift?.resources ?? [];
-  const asked = new Set(lines.map(({ id }) => id));
-  if (partial && !known.every(({ line }) => asked.has(line))) return {};
+  const scannedIds = new Set(lines.map(({ id }) => id));
+  if (partial && !known.every(({ line }) => scannedIds.has(line))) return {};
   const check = checkOf(lines, source) ?? (unscanned.size > 0 ? before.check : undefined);
   // With scheduled scans off, the row is the only record of earlier drift.
   const remembered = new Set(lines.filter(({ resources }) => resources.some(({ drifted }) => drifted !== undefined)).map(({ id }) => id));
@@ -95,10 +95,10 @@ function mergePendingDrift({ pending }: RowContent, lines: readonly LineFinding[
   const both = new Map(
     lines.flatMap(({ id, resources }) => resources.filter(isPendingAndDrifted).map((one) => [nameOf(id, one.label), driftedToo(one)] as const)),
   );
-  const asked = new Set(lines.map(({ id }) => id));
+  const scannedIds = new Set(lines.map(({ id }) => id));
   const listed = new Set((pending?.changes ?? []).map(({ line, change }) => nameOf(line, change.label)));
   const changes = (pending?.changes ?? []).map(({ drifted, firstSeen, ...one }): PendingChange => {
-    if (!asked.has(one.line)) return { ...one, ...(drifted ? { drifted } : {}), ...(firstSeen ? { firstSeen } : {}) };
+    if (!scannedIds.has(one.line)) return { ...one, ...(drifted ? { drifted } : {}), ...(firstSeen ? { firstSeen } : {}) };
     return { ...one, ...both.get(nameOf(one.line, one.change.label)) };
   });
   const unlisted = pending?.more !== true && [...both.keys()].some((name) => !listed.has(name));

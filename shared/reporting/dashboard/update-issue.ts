@@ -1,3 +1,4 @@
+import { controlFormat } from '../../../events/control-message.ts';
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Policy } from '../../model/config/policy.ts';
@@ -95,17 +96,17 @@ async function publish(ports: Ports, item: IssueItem): Promise<UpdateResult> {
       ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch })
       : renderDashboard(await loadDashboard(ports, repository, policy, current));
     assertClaimValid(ports, item);
-    const made = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await createDashboardIssue(finding, body);
-    const number = issue?.number ?? (made as Issue).number;
+    const savedIssue = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await createDashboardIssue(finding, body);
+    const number = issue?.number ?? (savedIssue as Issue).number;
     await notifyRequesters(ports, { repository, number }, current);
     await closeDashboardRequests(ports, current);
-    const hasRecentTick = current.some(({ at }) => ports.clock.now() - Date.parse(at) < maxRequestPollMs);
+    const hasRecentRequest = current.some(({ at }) => ports.clock.now() - Date.parse(at) < maxRequestPollMs);
     return {
       number,
       ...(looked === undefined ? {} : { looked }),
-      ...(made ? countIssueWrite(item, ports.clock.now()) : {}),
+      ...(savedIssue ? countIssueWrite(item, ports.clock.now()) : {}),
       ...(isOver ? { off } : {}),
-      ...(waits || (!isOn && !isOver) ? { retry: waits || hasRecentTick ? 'soon' : 'sweep' } : {}),
+      ...(waits || (!isOn && !isOver) ? { retry: waits || hasRecentRequest ? 'soon' : 'sweep' } : {}),
     };
   } catch (error) {
     return handleIssuesDisabled(ports, item, error);
@@ -172,7 +173,7 @@ async function finish(ports: Ports, claimed: IssueItem, mark: string, { retry, .
   const freed = await write(ports, key, (version) => ({ set: { ...shown, version }, remove: ['writing', ...over] }), ours);
   if (!freed.won) return recoverFromLostClaim(ports, claimed);
   if (retry === 'sweep') return;
-  await ports.queues.control({ format: 5, look: 'dashboard', group: claimed.repository.id }, retry ? pollSeconds : debounceSeconds);
+  await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: claimed.repository.id }, retry ? pollSeconds : debounceSeconds);
 }
 
 async function releaseClaim(ports: Ports, claimed: IssueItem): Promise<void> {

@@ -35,8 +35,8 @@ export function buildLineFinding({ run, line, known, ledger }: FindingInput): Li
 /** Uses the line's spec to recognize a stack, because a failed scan may have no result. */
 const stackOf = ({ spec, result }: FindingInput['line']): Pick<LineFinding, 'stack'> => {
   if (!spec.stack) return {};
-  const look = result?.scanned?.stack;
-  return { stack: look ? { look } : {} };
+  const stackScan = result?.scanned?.stack;
+  return { stack: stackScan ? { look: stackScan } : {} };
 };
 
 /** Whether the stored state comes from a different run that started later. */

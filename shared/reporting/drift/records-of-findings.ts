@@ -21,7 +21,9 @@ export function recordsOfFindings({ plan, endedAt, lines, beside }: FindingsInpu
   const record = createRecordBuilder(plan, 'live-read', endedAt);
   return [
     ...lines.flatMap((line) => (line.stack ? stackRecords(line, endedAt) : [])),
-    ...lines.flatMap((line) => (line.stack ? [] : lineRecords(line)).map(([address, said]) => record(address, `${line.adapter}.${line.op}`, said))),
+    ...lines.flatMap((line) =>
+      (line.stack ? [] : lineRecords(line)).map(([address, recordFields]) => record(address, `${line.adapter}.${line.op}`, recordFields)),
+    ),
     ...beside.flatMap((item) => {
       const address = item.line === undefined ? item.resource.key : resourceAddress(item.line, item.resource.key);
       return item.kind === 'orphan' || item.kind === 'unmanaged' ? [record(address, `${item.adapter}.${item.op}`, undeclared(item))] : [];
@@ -60,15 +62,15 @@ function lineRecords(line: LineFinding): [string, RecordFields][] {
   const { id, looked, failed, resources } = line;
   const known = resources.map((resource): [string, KnownResource] => [resourceAddress(id, resource.key), resource]);
   if (looked === 'yes') return known.map(([address, resource]) => [address, resourceFields(resource, line)]);
-  const said: RecordFields = {
+  const recordFields: RecordFields = {
     status: 'not-observed',
     unobserved: unobservedAs(looked, line),
     ...(failed ? { evidence: { engineCode: failed.problem.code } } : {}),
   };
   const refused = failed && unclaimed(failed.problem);
   const conflicting = refused ? [[resourceAddress(id, refused.key), refused.said] as [string, RecordFields]] : [];
-  const others = known.filter(([address]) => address !== conflicting[0]?.[0]).map(([address]): [string, RecordFields] => [address, said]);
-  return known.length === 0 && !refused ? [[id, said]] : [...conflicting, ...others];
+  const others = known.filter(([address]) => address !== conflicting[0]?.[0]).map(([address]): [string, RecordFields] => [address, recordFields]);
+  return known.length === 0 && !refused ? [[id, recordFields]] : [...conflicting, ...others];
 }
 
 const reasons: Readonly<Record<Exclude<LineScanStatus, 'yes' | 'failed'>, UnobservedReason>> = { busy: 'in-motion', cannot: 'cannot-read' };

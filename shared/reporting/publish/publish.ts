@@ -197,6 +197,6 @@ async function endCheck(ports: Ports, run: Run, report: RunReport, { check: know
 export async function publishAfterOutage(ports: Ports, run: Run): Promise<void> {
   if (!run.untold) return;
   const watched = watchCodeHost(ports);
-  await publish(watched.world, run, await readCurrentReport(ports, run));
+  await publish(watched.ports, run, await readCurrentReport(ports, run));
   if (!watched.sawOutage()) await saveRun(ports, run, { ...(run.outcome ? { status: run.outcome } : {}) }, ['untold', 'since']);
 }

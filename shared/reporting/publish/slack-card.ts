@@ -29,8 +29,8 @@ export async function showCard(ports: Ports, run: Run): Promise<void> {
   await trySlack(ports, run, async () => {
     const { q, digest } = approvalRequestOf(run);
     const report = withInstallationName(ports, await readCurrentReport(ports, run));
-    const asked = { repository: run.repository.id, run: run.id, q, digest };
-    const facts = { ...(await loadCardFacts(ports, run)), asked, ...(slack.mention === undefined ? {} : { mention: slack.mention }) };
+    const buttonValue = { repository: run.repository.id, run: run.id, q, digest };
+    const facts = { ...(await loadCardFacts(ports, run)), asked: buttonValue, ...(slack.mention === undefined ? {} : { mention: slack.mention }) };
     const place = await upsertCard(ports, chat, run, slack.channel, openCard(report, facts));
     if (!place) return;
     await postPlanChangedReply(ports, chat, run, place, report);

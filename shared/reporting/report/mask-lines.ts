@@ -12,7 +12,7 @@ type Masking = { readonly redactor: Redactor };
  * Masks a scan result for storage. Effects, addresses and digests are compared exactly and cannot be masked, so a resource whose name contains
  * a secret is dropped (I1).
  */
-export function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: ScannedLine): ScannedLine {
+function maskScan(ports: Masking, { looked, resources, deeds, waits, stack }: ScannedLine): ScannedLine {
   return {
     looked,
     ...(waits === undefined ? {} : { waits }),

@@ -35,7 +35,7 @@ export async function storeRequestReport(ports: Ports, run: Run, question: NonNu
     drift,
   });
   const earlier = await diffWithPreviousRequest(ports, run, planned.lines);
-  const asked: ReportedApprovalRequest = {
+  const reportedRequest: ReportedApprovalRequest = {
     digest,
     q: question.q,
     expiresAt: new Date(expiresAt).toISOString(),
@@ -45,7 +45,7 @@ export async function storeRequestReport(ports: Ports, run: Run, question: NonNu
     ...(channels && { channels }),
     ...(earlier && { earlier }),
   };
-  const report: RunReport = { ...planned, question: asked, ...(done.length > 0 ? { done } : {}) };
+  const report: RunReport = { ...planned, question: reportedRequest, ...(done.length > 0 ? { done } : {}) };
   const key = `runs/${run.id}/question-${question.q}-${run.step?.attempt ?? 0}.json`;
   await ports.objects.put(key, JSON.stringify(ports.redactor.maskJson(report)), { ifAbsent: true });
   return key;

@@ -1,4 +1,4 @@
-import { hasEnded, isAwaitingApproval, isIdle } from '../../model/phase/phase.ts';
+import { hasEnded, isAwaitingApproval, isIdle, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -25,12 +25,12 @@ export async function explainClosedRequestInRun(store: Reads, run: Run, prefix: 
     const name = short(run.question.digest);
     return isIdle(run)
       ? `Plan ${name} is no longer waiting for approval: run ${short(run.id)} has ended as ${run.outcome}.${supersededReason(run)}`
-      : `Plan ${name} has already been decided: run ${short(run.id)} is running (${run.phase}).`;
+      : `Plan ${name} has already been decided: run ${short(run.id)} is ${phaseLabels[run.phase]}.`;
   }
   const stop = run.round > 1 ? (await readStaleRecords(store, run.id)).find(({ approved }) => approved.startsWith(prefix)) : undefined;
   if (!stop) return undefined;
   const next = stop.replanned === null ? 'and is being planned again' : `and was planned again as ${short(stop.replanned)}`;
-  return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? run.phase}.`;
+  return `Plan ${short(stop.approved)} became stale ${next}: run ${short(run.id)} is ${run.outcome ?? phaseLabels[run.phase]}.`;
 }
 
 function supersededReason({ outcome, problem, stopping }: Run): string {

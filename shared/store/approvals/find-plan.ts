@@ -51,13 +51,13 @@ async function digestsWith(reads: Reads, repository: string, prefix: string): Pr
   if (prefix.length === 64) return [prefix];
   const open = (await findOpenApprovalRequests(reads.table, repository, prefix)).map((item) => String(item['digest']));
   const runs = await latestRuns(reads, repository);
-  const asked = await Promise.all(
+  const runDigests = await Promise.all(
     runs.map(async ({ id, round, question }) => {
       const stops = round > 1 ? await readStaleRecords(reads, id) : [];
       return [question?.digest, ...stops.flatMap(({ approved, replanned }) => [approved, replanned])];
     }),
   );
-  return [...new Set([...open, ...asked.flat()].filter((digest) => digest?.startsWith(prefix)))] as string[];
+  return [...new Set([...open, ...runDigests.flat()].filter((digest) => digest?.startsWith(prefix)))] as string[];
 }
 
 async function readRequestReport({ objects }: Reads, question: ApprovalRequest | undefined): Promise<RunReport | undefined> {

@@ -44,10 +44,10 @@ async function listOpenRequests({ table }: Reads, repository: string, prefix = '
 
 export async function openRequestOf(
   { table }: Reads,
-  { id, phase, question: asked }: Run,
+  { id, phase, question: matchingRun }: Run,
 ): Promise<Pick<PendingApproval, 'digest' | 'q' | 'expiresAt'> | undefined> {
-  if (!asked || phase === 'done') return undefined;
-  const { digest, q } = asked;
+  if (!matchingRun || phase === 'done') return undefined;
+  const { digest, q } = matchingRun;
   const question = await readApprovalRequest(table, digest, id, q);
   return question?.state === 'open' ? { digest, q, expiresAt: question.expiresAt } : undefined;
 }
@@ -79,9 +79,9 @@ export async function findWithdrawableRequest(store: Reads, repository: string, 
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code !== 'QUESTION_UNKNOWN') throw error;
     const runs = await latestRuns(store, repository);
-    const asked = runs.find(({ phase, question }) => phase !== 'done' && question?.digest.startsWith(wanted.toLowerCase()));
-    if (!asked?.question) throw error;
-    return { digest: asked.question.digest, q: asked.question.q, run: asked };
+    const matchingRun = runs.find(({ phase, question }) => phase !== 'done' && question?.digest.startsWith(wanted.toLowerCase()));
+    if (!matchingRun?.question) throw error;
+    return { digest: matchingRun.question.digest, q: matchingRun.question.q, run: matchingRun };
   }
 }
 

@@ -50,13 +50,13 @@ export function parseDashboardRequest(item: Item): DashboardRequest {
 
 /** The current sequence number (`no`) of each checkbox, by {@link checkboxKey}. */
 export function currentCheckboxNumbers(requests: readonly DashboardRequest[]): ReadonlyMap<string, number> {
-  const answered = new Map<string, number>();
+  const checkboxNumbers = new Map<string, number>();
   for (const request of requests) {
     if (isActiveRequest(request) || request.state === 'withdrawn') continue;
     const key = checkboxKey(request);
-    answered.set(key, Math.max(answered.get(key) ?? 0, request.no + 1));
+    checkboxNumbers.set(key, Math.max(checkboxNumbers.get(key) ?? 0, request.no + 1));
   }
   // If two users checked the same checkbox, it keeps its number until both requests finish.
-  for (const request of requests.filter(isActiveRequest)) answered.set(checkboxKey(request), request.no);
-  return answered;
+  for (const request of requests.filter(isActiveRequest)) checkboxNumbers.set(checkboxKey(request), request.no);
+  return checkboxNumbers;
 }

@@ -1,3 +1,4 @@
+import { controlFormat } from '../../../events/control-message.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { always, type Condition, has } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -27,7 +28,7 @@ export async function markDashboardDirty(ports: DashboardPorts, repository: Repo
   const mark = (since: string, when: Condition) => write(ports, key, (dirty) => ({ set: { ...named, dirty, since } }), when);
   if (since !== undefined && now - Date.parse(since) < resendAfterMs && (await mark(since, has('dirty'))).won) return;
   await mark(since ?? new Date(now).toISOString(), always);
-  await ports.queues.control({ format: 5, look: 'dashboard', group: repository.id }, debounceSeconds);
+  await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: repository.id }, debounceSeconds);
 }
 
 /** Queues a final update saying that the dashboard is disabled, if an issue exists. */

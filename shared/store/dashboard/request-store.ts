@@ -89,11 +89,11 @@ export async function updateDashboardRequest(
 export async function closeDashboardRequests(ports: Pick<DashboardPorts, 'table' | 'ids' | 'clock'>, requests: readonly DashboardRequest[]): Promise<void> {
   const ttl = Math.floor(ports.clock.now() / 1000) + retentionSeconds;
   for (const request of requests.filter((one) => !isActiveRequest(one) && one.status !== undefined)) {
-    const told = request.say === undefined ? {} : { told: true };
+    const notified = request.say === undefined ? {} : { told: true };
     await write(
       ports,
       dashboardRequestKey(request.repository, checkboxId(request)),
-      { set: { ttl, ...told }, remove: ['status', 'since'] },
+      { set: { ttl, ...notified }, remove: ['status', 'since'] },
       equal('version', request.version),
     );
   }

@@ -14,7 +14,7 @@ const maxProbeGapMs = 3 * 60_000;
 
 /** Ports whose code host records whether its calls got a response. */
 export interface WatchedHost {
-  readonly world: Ports;
+  readonly ports: Ports;
   /** Refusals (403, 404, rate limits) are not outages. */
   readonly isOutage: (error: unknown) => boolean;
   readonly sawOutage: () => boolean;
@@ -62,7 +62,7 @@ export function watchCodeHost(ports: Ports): WatchedHost {
     );
   const watched = wrapped({ ...ports.codeHost, ...readsPolicy(ports.codeHost) });
   return {
-    world: { ...ports, codeHost: watched as CodeHost },
+    ports: { ...ports, codeHost: watched as CodeHost },
     isOutage: (error) => outageErrors.has(error),
     sawOutage: () => outageErrors.size > 0,
     hasResponded: () => answered && outageErrors.size === 0,

@@ -1,3 +1,4 @@
+import { controlFormat } from '../../../events/control-message.ts';
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -58,7 +59,7 @@ export function lineMessageOf(run: Run, line: string): LineMessage {
 
 export async function queueStep(ports: Pick<BasePorts, 'queues'>, run: Pick<Run, 'id' | 'repository'>, delaySeconds = 0): Promise<void> {
   // mutation-point: step.queue
-  await ports.queues.control({ format: 1, run: run.id, group: run.repository.id }, delaySeconds);
+  await ports.queues.control({ format: controlFormat.wake, run: run.id, group: run.repository.id }, delaySeconds);
 }
 
 /**

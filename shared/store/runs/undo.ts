@@ -1,6 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
-import { hasEnded, isWaitingForEvent } from '../../model/phase/phase.ts';
+import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run, RunOptions } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
@@ -20,7 +20,7 @@ interface UndoOptions {
 export function buildUndoRun(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
   const short = run.id.slice(0, 12);
   if (!hasEnded(run)) {
-    const message = `Run ${short} cannot be undone because it has not ended (${isWaitingForEvent(run) ? 'waiting for an event' : run.phase}).`;
+    const message = `Run ${short} cannot be undone because it has not ended (${phaseLabels[run.phase]}).`;
     throw new LockkeeperError({ code: 'RUN_NOT_OVER', message, hint: `Run \`lockkeeper cancel ${short}\` first.` });
   }
   if (!appliesPlan(run.kind)) {

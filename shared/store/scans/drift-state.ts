@@ -28,7 +28,7 @@ export interface DriftState {
   readonly version: string;
 }
 
-export function parseDriftState(item: Item): DriftState {
+function parseDriftState(item: Item): DriftState {
   assertReadableItem(item, `Item ${item.pk} ${item.sk}`, 1, ({ line, run, at, version }) => isText(line) && isText(run) && isText(at) && isText(version));
   const { pk: _pk, sk: _sk, format: _format, writeId: _writeId, ...found } = item;
   return found as unknown as DriftState;

@@ -1,8 +1,9 @@
+import { controlFormat } from '../../../events/control-message.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { isOverdue, parseScanSchedule, scanStatus, slotAt } from './schedule.ts';
 
 /** A schedule event delayed by more than this is dropped, because the next event covers it. */
-export const scheduleIntervalMs = 15 * 60_000;
+const scheduleIntervalMs = 15 * 60_000;
 
 export interface ScanCounts {
   /** Number of environments queued for a scan. */
@@ -25,6 +26,12 @@ export async function queueDueScans(ports: Pick<BasePorts, 'table' | 'queues' | 
   if (late) ports.log.warn('skipped scans: the schedule event arrived too late', { scheduledAt: new Date(scheduledAt).toISOString() });
   else
     for (const item of due)
-      await ports.queues.control({ format: 6, look: 'scan', environment: item.environment, slot: slotAt(item, scheduledAt), group: item.repository.id });
+      await ports.queues.control({
+        format: controlFormat.scan,
+        look: 'scan',
+        environment: item.environment,
+        slot: slotAt(item, scheduledAt),
+        group: item.repository.id,
+      });
   return { scans: late ? 0 : due.length, scansOverdue: items.filter((item) => isOverdue(item, now)).length };
 }

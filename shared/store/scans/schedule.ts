@@ -59,7 +59,7 @@ export function slotAt({ next, scheduleMs }: Pick<ScanSchedule, 'next' | 'schedu
 }
 
 /** Intervals without a completed scan before the schedule counts as overdue. */
-export const maxMissedScans = 3;
+const maxMissedScans = 3;
 
 export function isOverdue({ plans, ended, began, scheduleMs }: ScanSchedule, now: number): boolean {
   const last = plans.length === 0 ? [began] : plans.map((plan) => ended[plan] ?? began);

@@ -38,14 +38,14 @@ export const loadApprovedWork = (ports: Ports, run: Run): Promise<ApprovedWork |
   (isRemoval(run.kind) ? loadApprovedRemoval : loadApprovedApply)(ports, run);
 
 async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork | undefined> {
-  const ticked = isDashboardRun(run) ? await loadRequestedPlan(ports, run) : undefined;
-  const loaded = isDashboardRun(run) ? ticked?.loaded : await loadPlanOrEndRun(ports, run);
+  const requestedPlan = isDashboardRun(run) ? await loadRequestedPlan(ports, run) : undefined;
+  const loaded = isDashboardRun(run) ? requestedPlan?.loaded : await loadPlanOrEndRun(ports, run);
   if (!loaded) return undefined;
   return {
     policy: loaded.policy,
     protects: protectedEnvironments(ports, run, loaded),
     hash: loaded.hash,
-    plan: (again, protects) => planForApproval(ports, again, loaded, protects, ticked && effectsByLine(ticked.effects)),
+    plan: (again, protects) => planForApproval(ports, again, loaded, protects, requestedPlan && effectsByLine(requestedPlan.effects)),
     async takeScope({ tenure, head, decided }) {
       // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.
       if (decided || followsBranch(run)) await supersedeOlderRuns(ports, run);

@@ -18,7 +18,7 @@ export async function checkApprovalOrBreakGlass(ports: Ports, run: Run): Promise
   if (ports.stack === 'embedded') return checkApproval(ports, run);
   const watched = watchCodeHost(ports);
   try {
-    await checkApproval(watched.world, run);
+    await checkApproval(watched.ports, run);
   } catch (error) {
     if (watched.isOutage(error)) return handleOutage(ports, await updateSnapshotPolicy(ports, run, watched.policy()), error);
     if (watched.hasResponded()) await clearOutage(ports, run);

@@ -33,11 +33,11 @@ export async function checkApproval(ports: Ports, run: Run): Promise<void> {
   const head = await ensureHead(ports, runAddress(run), held.tenure);
   const outdated = await checkStillCurrent(ports, run, head);
   if (outdated) return closeEarly(ports, run, outdated.is, outdated.why);
-  const going = await loadApprovedWork(ports, run);
-  if (!going) return;
-  const honoured = await consumeApproval(ports, run, held.tenure, going);
-  if (!honoured) return;
-  const plan = await findPlanDocument(ports.objects, honoured.digest, going.hash);
+  const approvedWork = await loadApprovedWork(ports, run);
+  if (!approvedWork) return;
+  const consumed = await consumeApproval(ports, run, held.tenure, approvedWork);
+  if (!consumed) return;
+  const plan = await findPlanDocument(ports.objects, consumed.digest, approvedWork.hash);
   if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
   // mutation-point: approval.state-digest
   if (!isLedgerUnchanged(plan.document.state, await readLedger(ports.table, runScope(run)), run.id)) {
@@ -46,8 +46,8 @@ export async function checkApproval(ports: Ports, run: Run): Promise<void> {
     // mutation-point: approval.replan
     return replan(ports, run);
   }
-  if (needsRecheck(run, going, honoured, held.tenure)) return beginRecheck(ports, run, honoured, held.tenure, going);
-  await startApprovedLines(ports, run, { ...held, head, going }, honoured, plan.document);
+  if (needsRecheck(run, approvedWork, consumed, held.tenure)) return beginRecheck(ports, run, consumed, held.tenure, approvedWork);
+  await startApprovedLines(ports, run, { ...held, head, going: approvedWork }, consumed, plan.document);
 }
 
 interface CheckedScope {
@@ -61,23 +61,23 @@ interface CheckedScope {
 async function startApprovedLines(
   ports: Ports,
   run: Run,
-  { tenure, tookOver, head, going }: CheckedScope,
-  honoured: ConsumedApproval,
+  { tenure, tookOver, head, going: approvedWork }: CheckedScope,
+  consumed: ConsumedApproval,
   document: PlanDocument,
 ): Promise<void> {
-  await going.takeScope({ tenure, head, decided: honoured.decisions.length > 0 });
+  await approvedWork.takeScope({ tenure, head, decided: consumed.decisions.length > 0 });
   await dropNotes(ports, runScope(run), head.notes);
-  await closeApprovalRequest(ports, { ...honoured, run: run.id });
+  await closeApprovalRequest(ports, { ...consumed, run: run.id });
   await publishStart(ports, run);
-  await logBreakGlass(ports, run, honoured);
-  const saved = await saveRunOrRetry(ports, run, { honoured, ...(tookOver === undefined ? {} : { tookOver }) });
-  if (await endIfRejectedMeanwhile(ports, saved, run.honoured, going.policy)) return;
+  await logBreakGlass(ports, run, consumed);
+  const saved = await saveRunOrRetry(ports, run, { honoured: consumed, ...(tookOver === undefined ? {} : { tookOver }) });
+  if (await endIfRejectedMeanwhile(ports, saved, run.honoured, approvedWork.policy)) return;
   await showApproved(
     ports,
     saved,
-    honoured.decisions.map(({ person }) => person.name),
+    consumed.decisions.map(({ person }) => person.name),
   );
   const approved = new Map(document.lines.map((line) => [line.id, line.effects.filter(isWrite)]));
-  const entered = await going.prepare(saved, tenure, approved);
+  const entered = await approvedWork.prepare(saved, tenure, approved);
   if (entered && saved.guard) await ports.machine.succeed(saved.guard.token, { next: 'done' });
 }

@@ -74,9 +74,9 @@ export async function logBreakGlass(ports: Ports, run: Run, honoured: ConsumedAp
 export async function endIfRejectedMeanwhile(ports: Ports, run: Run, consumed: Run['honoured'], policy: Policy): Promise<boolean> {
   const question = approvalRequestOf(run);
   if (run.honoured?.decisions.length === 0 || (consumed?.q === question.q && consumed.round !== run.honoured?.round)) return false;
-  const answers = await readDecisions(ports.table, { ...question, run: run.id });
+  const recordedDecisions = await readDecisions(ports.table, { ...question, run: run.id });
   // mutation-point: approval.late-rejection
-  if (!answers.some(({ verdict }) => verdict === 'reject')) return false;
+  if (!recordedDecisions.some(({ verdict }) => verdict === 'reject')) return false;
   const { verdict, counted } = await evaluateApprovalRequest(ports, run, policy);
   if (verdict !== 'reject') return false;
   await end(ports, run, 'rejected', await lockCountedDecisions(ports, run, counted));
@@ -88,8 +88,14 @@ async function replanForApproval(ports: Ports, run: Run): Promise<undefined> {
   return undefined;
 }
 
-async function end(ports: Ports, run: Run, status: 'rejected' | 'expired', answers: ConsumedApproval['decisions'], problem?: Problem): Promise<undefined> {
-  await endAwaitingRun(ports, run, status, { answers, ...(problem && { problem }) });
+async function end(
+  ports: Ports,
+  run: Run,
+  status: 'rejected' | 'expired',
+  recordedDecisions: ConsumedApproval['decisions'],
+  problem?: Problem,
+): Promise<undefined> {
+  await endAwaitingRun(ports, run, status, { answers: recordedDecisions, ...(problem && { problem }) });
   return undefined;
 }
 
@@ -101,9 +107,9 @@ async function end(ports: Ports, run: Run, status: 'rejected' | 'expired', answe
 async function returnToAwaiting(ports: Ports, run: Run, protects: readonly string[]): Promise<undefined> {
   const since = new Date(approvalRequestOf(run).expiresAt).toISOString();
   const parked = { phase: 'awaiting' as const, status: 'awaiting', since, step: freedStep(run), protects };
-  const asked = await saveRunOrRetry(ports, run, parked, ['honoured', 'recheck', 'cursor']);
-  await releaseAndWake(ports, asked);
-  if (asked.guard) await ports.machine.succeed(asked.guard.token, requestApprovalOutput(ports, asked));
-  await queueStep(ports, asked);
+  const awaitingRun = await saveRunOrRetry(ports, run, parked, ['honoured', 'recheck', 'cursor']);
+  await releaseAndWake(ports, awaitingRun);
+  if (awaitingRun.guard) await ports.machine.succeed(awaitingRun.guard.token, requestApprovalOutput(ports, awaitingRun));
+  await queueStep(ports, awaitingRun);
   return undefined;
 }

@@ -64,7 +64,7 @@ async function closeUnlessAwaiting(ports: Ports, run: Run): Promise<boolean> {
 async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVerdict | 'away' | undefined> {
   const watched = watchCodeHost(ports);
   try {
-    return await checkOutdated(watched.world, run);
+    return await checkOutdated(watched.ports, run);
   } catch (error) {
     if (ports.stack === 'embedded' || !watched.isOutage(error)) throw error;
     ports.log.warn('approval request delayed because GitHub is unavailable', { run: run.id, code: problemOf(error).code });

@@ -55,7 +55,7 @@ export async function processApprovalRequest(ports: Ports, parked: Run, task?: {
     return endAwaitingRun(ports, run, 'expired', { answers: await lockCountedDecisions(ports, run, counted), ...kept });
   }
   // Skip this for approved plans (the approval check does it) and new requests (just done).
-  const outdated = waits && !task ? await ignoreHostErrors(ports, run, () => checkOutdated(watched.world, run)) : undefined;
+  const outdated = waits && !task ? await ignoreHostErrors(ports, run, () => checkOutdated(watched.ports, run)) : undefined;
   if (watched.hasResponded()) await clearOutage(ports, run);
   // A newer commit supersedes this run only once it requests approval, which may never happen (P7).
   if (outdated && !outdated.newer)
@@ -82,7 +82,7 @@ async function evaluateOrTrackOutage(
 ): Promise<Pick<DecisionOutcome, 'verdict' | 'counted' | 'approvals'> & { readonly run: Run }> {
   let outageError: unknown;
   const evaluation = await ignoreHostErrors(ports, parked, () =>
-    evaluateApprovalRequest(watched.world, parked).catch((error: unknown) => {
+    evaluateApprovalRequest(watched.ports, parked).catch((error: unknown) => {
       if (watched.isOutage(error)) outageError = error;
       throw error;
     }),

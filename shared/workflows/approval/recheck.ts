@@ -32,15 +32,15 @@ export function needsRecheck(run: Run, { policy }: Pick<ApprovedWork, 'policy'>,
 }
 
 /** Consumes the approval whatever the recheck finds. From here on, only `cancel` stops the run. */
-export async function beginRecheck(ports: Ports, run: Run, honoured: ConsumedApproval, tenure: Tenure, going: ApprovedWork): Promise<void> {
+export async function beginRecheck(ports: Ports, run: Run, honoured: ConsumedApproval, tenure: Tenure, approvedWork: ApprovedWork): Promise<void> {
   await closeApprovalRequest(ports, { ...honoured, run: run.id });
   const round = run.round + 1;
   const recheck = { q: honoured.q, round, fence: tenure.fence };
   await logBreakGlass(ports, run, honoured);
   const begun = await saveRunOrRetry(ports, run, { phase: 'preparing', round, recheck, honoured: { ...honoured, round } }, ['cursor']);
-  if (await endIfRejectedMeanwhile(ports, begun, run.honoured, going.policy)) return;
+  if (await endIfRejectedMeanwhile(ports, begun, run.honoured, approvedWork.policy)) return;
   await logEvent(ports, begun, 'rechecking', { detail: honoured.digest });
-  await inspectAgain(ports, begun, going);
+  await inspectAgain(ports, begun, approvedWork);
 }
 
 /** Resumes an interrupted recheck. If the lease was lost meanwhile, the approval check starts over. */
@@ -48,14 +48,14 @@ export async function resumeRecheck(ports: Ports, run: Run): Promise<void> {
   const held = await takeLease(ports, run);
   if (!held) return;
   if (held.tenure.fence !== run.recheck?.fence) return returnToApprovalCheck(ports, run, {});
-  const going = await loadApprovedWork(ports, run);
-  if (going) await inspectAgain(ports, run, going);
+  const approvedWork = await loadApprovedWork(ports, run);
+  if (approvedWork) await inspectAgain(ports, run, approvedWork);
 }
 
-async function inspectAgain(ports: Ports, run: Run, going: ApprovedWork): Promise<void> {
+async function inspectAgain(ports: Ports, run: Run, approvedWork: ApprovedWork): Promise<void> {
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
-  await going.plan(run, run.protects ?? [run.environment]);
+  await approvedWork.plan(run, run.protects ?? [run.environment]);
 }
 
 async function returnToApprovalCheck(ports: Ports, run: Run, change: Pick<Run, 'recheck'> | object): Promise<void> {

@@ -16,7 +16,7 @@ import type { ItemState } from './survey.ts';
 type Outcome = Recovery['lines'][number];
 
 export interface RecoveryContext {
-  readonly world: Ports;
+  readonly ports: Ports;
   readonly run: string;
   readonly at: ScopeAddress;
   readonly tenure: Tenure;
@@ -28,7 +28,7 @@ export interface RecoveryContext {
  * @param by the run that may already have restored the line before a crash.
  */
 export async function previewLineRecovery(
-  { world: ports, at }: Pick<RecoveryContext, 'world' | 'at'>,
+  { ports, at }: Pick<RecoveryContext, 'ports' | 'at'>,
   line: LedgerLine,
   found: ItemState<LedgerLine>,
   by?: string,
@@ -54,7 +54,7 @@ export const keptLineOutcome = ({ line, entries }: LedgerLine): Outcome => ({ li
  */
 export async function recoverLine(job: RecoveryContext, line: LedgerLine, found: ItemState<LedgerLine>): Promise<Outcome> {
   if (found.is === 'there') return previewLineRecovery(job, line, found, job.run);
-  const { world: ports, run, at, tenure, guard } = job;
+  const { ports, run, at, tenure, guard } = job;
   const scope = scopeKey(at);
   const entries: Entry[] = [];
   const foreign: Outcome['foreign'][number][] = [];
@@ -78,7 +78,7 @@ export async function recoverLine(job: RecoveryContext, line: LedgerLine, found:
 export async function recoverHead(job: RecoveryContext, receipt: LatestReceipt, found: ItemState<unknown>): Promise<void> {
   const { history, kind, run, finishedAt, supersededBy } = receipt;
   if (found.is === 'there') return;
-  const { world: ports, at, tenure, guard } = job;
+  const { ports, at, tenure, guard } = job;
   const listed = { repo: at.repository, order: `scope#${at.scope}#${at.plan}#${at.environment}`, address: { ...at } };
   const destroyed = receipt.tombstone ?? (kind === 'destroy' ? { run, at: finishedAt } : undefined);
   const tombstone = destroyed ? { tombstone: destroyed } : {};
@@ -87,7 +87,7 @@ export async function recoverHead(job: RecoveryContext, receipt: LatestReceipt, 
   await put(job, headKey(scopeKey(at)), { ...listed, format: 1, history, fence: tenure.fence, ...tombstone, ...superseded }, found);
 }
 
-async function put({ world: ports }: RecoveryContext, key: Key, content: Record<string, unknown>, found: ItemState<unknown>): Promise<void> {
+async function put({ ports }: RecoveryContext, key: Key, content: Record<string, unknown>, found: ItemState<unknown>): Promise<void> {
   const when: Condition = found.is === 'damaged' ? all(present, unchangedSinceRead(found.item)) : absent;
   const { won } = await write(ports, key, (writeId) => ({ put: { ...content, version: writeId } }), when);
   if (!won) throw new LedgerConflict(`${key.sk} was changed concurrently`);

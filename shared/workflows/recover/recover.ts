@@ -42,7 +42,7 @@ export async function recover(ports: Ports, run: Run): Promise<void> {
 async function previewRecovery(ports: Ports, run: Run, good: ReadableReceipt): Promise<void> {
   const surviving = await surveyScope(ports.table, runScope(run));
   const lines = await inBatches(linesToRecover(good, surviving), (line) =>
-    previewLineRecovery({ world: ports, at: runAddress(run) }, line, surviving.lines.get(line.line) ?? { is: 'gone' }),
+    previewLineRecovery({ ports, at: runAddress(run) }, line, surviving.lines.get(line.line) ?? { is: 'gone' }),
   );
   const recovery: Recovery = { dry: true, ...recoveryOf(good, surviving), lines: [...lines, ...linesNotInReceipt(good, surviving)] };
   const report = buildReport(withChainWarning(run, good), {
@@ -62,7 +62,7 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<v
   if (!grant.granted) return closeEarly(ports, run, 'failed', 'Another run holds the lease on this scope.', leaseHeld(grant.lease));
   const surviving = await surveyScope(ports.table, scope);
   const guard = deadline(ports.clock, run.step?.until ?? 0, grant.tenure.deadline);
-  const job: RecoveryContext = { world: ports, run: run.id, at: runAddress(run), tenure: grant.tenure, guard };
+  const job: RecoveryContext = { ports, run: run.id, at: runAddress(run), tenure: grant.tenure, guard };
   await recoverHead(job, good.receipt, surviving.head);
   const lines: Recovery['lines'][number][] = [];
   for (const line of linesToRecover(good, surviving)) lines.push(await recoverLine(job, line, surviving.lines.get(line.line) ?? { is: 'gone' }));

@@ -30,10 +30,10 @@ import { readFindings, storeFindings } from '../../store/scans/store-findings.ts
 export async function finalizeScan(ports: Ports, run: Run): Promise<void> {
   const { lines: planned } = await loadMaskedLines(ports, run);
   const lines = blockConflictingLines(planned);
-  const beside = await orphansBeside(ports, run, lines);
+  const orphanDrift = await readOrphanDrift(ports, run, lines);
   const status = roundStatus(run, lines);
   const finishedAt = new Date(ports.clock.now()).toISOString();
-  const report = ports.redactor.maskJson(buildReport(run, { status, lines, inputs: planInputs(ports, lines), managed: 0, finishedAt, drift: beside }));
+  const report = ports.redactor.maskJson(buildReport(run, { status, lines, inputs: planInputs(ports, lines), managed: 0, finishedAt, drift: orphanDrift }));
   const findings = (await readFindings(ports, run)) ?? (await storeFindings(ports, await buildFindings(ports, run, lines, finishedAt, report.drift)));
   await publishFindings(ports, run, findings);
   const key = await storeReport(ports, report);
@@ -47,7 +47,7 @@ export async function publishScanFailure(ports: Ports, run: Run, problem: Proble
 }
 
 /** Skipped for partial scans and scans that overlapped a run, where managed resources would look like orphans. */
-async function orphansBeside(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<readonly DriftItem[]> {
+async function readOrphanDrift(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<readonly DriftItem[]> {
   const scope = runScope(run);
   if (isPartial(run)) return [];
   const ledger = await readLedger(ports.table, scope);
@@ -76,7 +76,7 @@ function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'besi
   };
 }
 
-async function buildFindings(ports: Ports, run: Run, scannedLines: readonly RunLine[], endedAt: string, beside: readonly DriftItem[]): Promise<Findings> {
+async function buildFindings(ports: Ports, run: Run, scannedLines: readonly RunLine[], endedAt: string, orphanDrift: readonly DriftItem[]): Promise<Findings> {
   const scope = runScope(run);
   const known = await readDriftStates(ports.table, scope);
   const ledger = new Map((await readLedger(ports.table, scope)).map((line) => [line.line, line]));
@@ -92,7 +92,7 @@ async function buildFindings(ports: Ports, run: Run, scannedLines: readonly RunL
     : unmatchedResourceNames(
         scannedLines.map(({ spec, result }) => ({ rules: spec.ignores ?? [], seen: result?.scanned?.looked === 'yes' ? result.scanned.resources : undefined })),
       );
-  const outside = beside.filter(({ kind }) => kind === 'unmanaged' || kind === 'orphan');
+  const outside = orphanDrift.filter(({ kind }) => kind === 'unmanaged' || kind === 'orphan');
   return {
     ...scanMetadata(run, endedAt),
     lines: await Promise.all(found.map((line) => withStackCheckbox(ports, line))),

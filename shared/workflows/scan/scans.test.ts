@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { announced, fire, hour, itemsOf, policyAt, quarter, released, scanItem, scanned, scans } from '../../../test/support/ports/scan-bench.ts';
 import { commitOf, openWorkbench, planPath, repository, scopeOf } from '../../../test/support/ports/workbench.ts';
-import { ticks } from '../../intake/dashboard/on-a-dashboard.fixture.ts';
+import { ticks } from '../../intake/dashboard/dashboard.fixture.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { Findings } from '../../store/scans/findings.ts';
 import { queueDueScans } from '../../store/scans/queue-due-scans.ts';

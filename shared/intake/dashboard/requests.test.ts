@@ -4,7 +4,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { grantLease } from '../../store/lease/lease.ts';
-import { effectOn, onMain, released, type ShownBox, showRow, tellOf, tickAs, ticks } from './on-a-dashboard.fixture.ts';
+import { effectOn, onMain, queueRequest, readRequest, released, type ShownBox, showRow, ticks } from './dashboard.fixture.ts';
 
 const plan = [
   { id: 'a', things: { x: '1' } },
@@ -27,7 +27,7 @@ async function drifted(more: object = {}): Promise<{ readonly bench: Workbench; 
 }
 
 async function runOf(bench: Workbench, sk: string): Promise<Run> {
-  return bench.run((await tickAs(bench, sk)).started ?? 'none');
+  return bench.run((await readRequest(bench, sk)).started ?? 'none');
 }
 
 /** Acquires the lease for another run, which never releases it. */
@@ -51,7 +51,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     const run = await runOf(bench, sk);
     expect(run).toMatchObject({ phase: 'done', outcome: 'complete' });
     expect(await bench.report(run.id)).toMatchObject({ ticked: { box: 'repair', by: 'kim', digest: boxes.repair.digest }, lines: [{ id: 'a' }] });
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'done' });
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'done' });
     // The format stops older code, which would apply the whole plan.
     expect(await bench.memory.table.get({ pk: `RUN#${run.id}`, sk: 'META' })).toMatchObject({ format: 4 });
   });
@@ -72,7 +72,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     const run = await runOf(bench, sk);
     expect(run).toMatchObject({ outcome: 'complete' });
     expect((await bench.report(run.id)).warnings).toMatchObject([{ code: 'DRIFT_GONE' }]);
-    expect((await tickAs(bench, sk)).say).toContain('DRIFT_GONE');
+    expect((await readRequest(bench, sk)).say).toContain('DRIFT_GONE');
     expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
@@ -94,7 +94,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     expect((await bench.report(run.id)).warnings).toMatchObject([
       { code: 'DRIFT_GONE', message: expect.stringMatching(/Skipped 1 of 2 .*thing:y.* \(line b\)/) },
     ]);
-    expect((await tickAs(bench, sk)).say).toContain('line b');
+    expect((await readRequest(bench, sk)).say).toContain('line b');
   });
 
   test('changes nothing and notifies the requester if the drift has changed (R2.21, R2.20, I12)', async () => {
@@ -104,19 +104,19 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     await bench.quiet();
     expect(await runOf(bench, sk)).toMatchObject({ outcome: 'stale', problem: { code: 'TICK_STALE' } });
     expect(bench.provider.names()).toEqual(['x=by somebody else', 'y=2']);
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_STALE') });
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_STALE') });
   });
 
   test('starts one run when delivered twice (I10)', async () => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.repair);
-    await tellOf(bench, sk);
+    await queueRequest(bench, sk);
     await bench.quiet();
     const writes = bench.provider.names();
-    const { started } = await tickAs(bench, sk);
-    await tellOf(bench, sk);
+    const { started } = await readRequest(bench, sk);
+    await queueRequest(bench, sk);
     await bench.quiet();
-    expect((await tickAs(bench, sk)).started).toBe(started);
+    expect((await readRequest(bench, sk)).started).toBe(started);
     expect(bench.provider.names()).toEqual(writes);
   });
 
@@ -128,8 +128,8 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.repair, by);
     await bench.quiet();
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining(code) });
-    expect((await tickAs(bench, sk)).started).toBeUndefined();
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining(code) });
+    expect((await readRequest(bench, sk)).started).toBeUndefined();
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
@@ -138,7 +138,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     for (const tampered of [{ digest: boxes.apply.digest }, { run: 'another' }, { environment: 'production' }]) {
       const sk = await ticks(bench, { ...boxes.repair, ...tampered });
       await bench.quiet();
-      expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_STALE') });
+      expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_STALE') });
     }
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
@@ -148,7 +148,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
     const sk = await ticks(bench, boxes.repair);
     bench.clock.advance(3_600_000);
     await bench.quiet();
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'expired', say: expect.stringContaining('EXPIRED') });
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'expired', say: expect.stringContaining('EXPIRED') });
   });
 });
 
@@ -162,7 +162,7 @@ describe('between a request and its apply', () => {
     const sk = await ticks(bench, boxes.repair);
     await bench.quiet();
     expect(await runOf(bench, sk)).toMatchObject({ outcome: 'failed', problem: { code: 'NOT_AN_APPROVER' } });
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('NOT_AN_APPROVER') });
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('NOT_AN_APPROVER') });
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
@@ -194,7 +194,7 @@ describe('between a request and its apply', () => {
     const sk = await ticks(bench, boxes.repair);
     await bench.quiet();
     expect(await runOf(bench, sk)).toMatchObject({ outcome: 'expired' });
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'expired', say: expect.stringContaining('EXPIRED') });
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'expired', say: expect.stringContaining('EXPIRED') });
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 
@@ -207,7 +207,7 @@ describe('between a request and its apply', () => {
     const sk = await ticks(bench, boxes.repair);
     await bench.quiet();
     expect(await runOf(bench, sk)).toMatchObject({ outcome: 'superseded' });
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('SUPERSEDED') });
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('SUPERSEDED') });
     expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
   });
 });
@@ -220,13 +220,13 @@ describe('when GitHub is unavailable', () => {
     };
     const sk = await ticks(bench, boxes.repair);
     await bench.quiet();
-    for (let times = 0; times < 4 && (await tickAs(bench, sk)).state === 'asked'; times += 1) {
+    for (let times = 0; times < 4 && (await readRequest(bench, sk)).state === 'asked'; times += 1) {
       bench.clock.advance(300_000);
-      await tellOf(bench, sk);
+      await queueRequest(bench, sk);
       await bench.quiet();
     }
-    expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_UNVERIFIED') });
-    expect((await tickAs(bench, sk)).started).toBeUndefined();
+    expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('TICK_UNVERIFIED') });
+    expect((await readRequest(bench, sk)).started).toBeUndefined();
   });
 });
 
@@ -271,7 +271,7 @@ test('a failed drift check fails the run and notifies the requester (R2.22)', as
   const sk = await ticks(bench, boxes.repair);
   await bench.quiet();
   expect(await runOf(bench, sk)).toMatchObject({ outcome: 'failed' });
-  expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringMatching(/PROVIDER_INVALID.*Line a: no/) });
+  expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringMatching(/PROVIDER_INVALID.*Line a: no/) });
   expect(bench.provider.names()).toEqual(['x=by hand', 'y=2']);
 });
 
@@ -284,7 +284,7 @@ test('selecting a checkbox again after its run ends starts a new run', async () 
   await showAgain(bench, boxes.repair);
   const second = await ticks(bench, boxes.repair, { login: 'robin' }, { no: 1 });
   await bench.quiet();
-  expect((await tickAs(bench, second)).started).not.toBe((await tickAs(bench, first)).started);
+  expect((await readRequest(bench, second)).started).not.toBe((await readRequest(bench, first)).started);
   expect(await runOf(bench, second)).toMatchObject({ outcome: 'complete', options: { ticked: { by: 'robin' } } });
   expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
 });
@@ -319,7 +319,7 @@ test('a request during an active run is refused and can be repeated', async () =
   await bench.memory.table.write({ pk: 'DASH#7101', sk: 'ROW#main#preview' }, { set: { open } }, { is: 'always' });
   const sk = await ticks(bench, boxes.repair);
   await bench.quiet();
-  expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('RUN_NOT_OVER') });
+  expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('RUN_NOT_OVER') });
   expect(bench.provider.names()).toEqual(['x=by hand']);
 });
 

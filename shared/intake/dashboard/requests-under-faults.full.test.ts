@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { mayFail, rest, sweepFaults } from '../../../test/support/ports/fault-sweep.ts';
 import type { Workbench } from '../../../test/support/ports/workbench.ts';
-import { effectOn, onMain, released, type ShownBox, showRow, tickAs, ticks } from './on-a-dashboard.fixture.ts';
+import { effectOn, onMain, readRequest, released, type ShownBox, showRow, ticks } from './dashboard.fixture.ts';
 
 const plan = [{ id: 'a', things: { x: '1' } }];
 
@@ -19,8 +19,8 @@ async function first(bench: Workbench): Promise<void> {
 async function repaired(bench: Workbench): Promise<void> {
   const sk = await ticks(bench, box);
   await rest(bench);
-  for (let times = 0; times < 4 && (await tickAs(bench, sk)).state !== 'done'; times += 1) await bench.sweep();
-  const tick = await tickAs(bench, sk);
+  for (let times = 0; times < 4 && (await readRequest(bench, sk)).state !== 'done'; times += 1) await bench.sweep();
+  const tick = await readRequest(bench, sk);
   const runs = bench.memory.items().filter(({ sk: key, options }) => key === 'META' && (options as { ticked?: object } | undefined)?.ticked);
   expect(runs.map(({ id }) => id)).toEqual([tick.started]);
   if (mayFail(bench) && tick.state !== 'done') return expect(tick.say).toBeDefined();

@@ -3,7 +3,7 @@ import { mayFail, sweepFaults } from '../../../test/support/ports/fault-sweep.ts
 import { commitOf, type Workbench } from '../../../test/support/ports/workbench.ts';
 import type { Run } from '../../model/run/run.ts';
 import { recordDecision } from '../../store/approvals/decision.ts';
-import { effectOn, onMain, released, type ShownBox, showRow, tickAs, ticks } from './on-a-dashboard.fixture.ts';
+import { effectOn, onMain, readRequest, released, type ShownBox, showRow, ticks } from './dashboard.fixture.ts';
 
 const plan = [{ id: 'a', things: { x: '1' } }];
 const policyOf = () => ({ events: { push: ['production'] }, environments: { production: { approvers: [{ github: 'kim' }, { github: 'robin' }] } } });
@@ -38,9 +38,9 @@ async function first(bench: Workbench): Promise<void> {
 async function answered(bench: Workbench): Promise<void> {
   const sk = await ticks(bench, box);
   await bench.quiet();
-  for (let t = 0; t < 6 && ((await bench.run(id)).phase !== 'done' || ['asked', 'working'].includes((await tickAs(bench, sk)).state)); t += 1)
+  for (let t = 0; t < 6 && ((await bench.run(id)).phase !== 'done' || ['asked', 'working'].includes((await readRequest(bench, sk)).state)); t += 1)
     await bench.sweep();
-  const tick = await tickAs(bench, sk);
+  const tick = await readRequest(bench, sk);
   const run = await bench.run(id);
   expect(run.phase).toBe('done');
   expect(bench.memory.items().filter(({ sk: key, options }) => key === 'META' && (options as { ticked?: object } | undefined)?.ticked)).toEqual([]);

@@ -1,4 +1,5 @@
 /** Creates dashboard rows and requests directly, without an issue. */
+import { controlFormat } from '../../../events/control-message.ts';
 import { putPolicy } from '../../../test/support/ports/people.ts';
 import { stackKeys } from '../../../test/support/ports/stack-keys.ts';
 import { commitOf, planOf, planPath, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
@@ -79,14 +80,14 @@ export async function ticks(
   const at = new Date(bench.clock.now()).toISOString();
   const put = { format: 1, repository: repository.id, by: { type: 'User', ...by }, at, state: 'asked', ...marker };
   await write(writerOf(bench), key, (version) => ({ put: { ...put, version } }), always);
-  await tellOf(bench, key.sk);
+  await queueRequest(bench, key.sk);
   return key.sk;
 }
 
-export const tellOf = (bench: Workbench, sk: string): Promise<void> =>
-  bench.queues.queues.control({ format: 5, look: 'dashboard', tick: sk, group: repository.id });
+export const queueRequest = (bench: Workbench, sk: string): Promise<void> =>
+  bench.queues.queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: repository.id });
 
-export async function tickAs(bench: Workbench, sk: string): Promise<DashboardRequest> {
+export async function readRequest(bench: Workbench, sk: string): Promise<DashboardRequest> {
   const item = await bench.memory.table.get({ pk: dashboardPartition(repository.id), sk });
   if (!item) throw new Error(`there is no tick ${sk}`);
   return parseDashboardRequest(item);

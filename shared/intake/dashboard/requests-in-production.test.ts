@@ -3,7 +3,7 @@ import { commitOf, openWorkbench, type Workbench } from '../../../test/support/p
 import type { Run } from '../../model/run/run.ts';
 import { decisionTexts } from '../../render/text/approval-text.ts';
 import { freeze } from '../../store/freezes/freeze.ts';
-import { effectOn, onMain, released, type ShownBox, showRow, tickAs, ticks } from './on-a-dashboard.fixture.ts';
+import { effectOn, onMain, readRequest, released, type ShownBox, showRow, ticks } from './dashboard.fixture.ts';
 
 const plan = [{ id: 'a', things: { x: '1' } }];
 const approvers = [{ github: 'kim' }, { github: 'robin' }, { github: 'alex' }];
@@ -33,7 +33,7 @@ async function drifted(production: object = {}): Promise<{ readonly bench: Workb
   return { bench, box: boxes.repair };
 }
 
-const runOf = async (bench: Workbench, sk: string): Promise<Run> => bench.run((await tickAs(bench, sk)).started ?? 'none');
+const runOf = async (bench: Workbench, sk: string): Promise<Run> => bench.run((await readRequest(bench, sk)).started ?? 'none');
 
 test('a request from an approver approves its run and appears in the receipt (I7)', async () => {
   const { bench, box } = await drifted();
@@ -52,12 +52,12 @@ test('a second required approver uses the same checkbox', async () => {
   const { bench, box } = await drifted({ required: 2 });
   const first = await ticks(bench, box);
   await bench.quiet();
-  expect(await tickAs(bench, first)).toMatchObject({ state: 'done' });
+  expect(await readRequest(bench, first)).toMatchObject({ state: 'done' });
   expect(await runOf(bench, first)).toMatchObject({ phase: 'awaiting', approvals: { by: ['kim'], required: 2 } });
   expect(bench.provider.names()).toEqual(['x=by hand']);
   const second = await ticks(bench, box, { login: 'robin' }, { no: 1 });
   await bench.quiet();
-  expect((await tickAs(bench, second)).started).toBe((await tickAs(bench, first)).started);
+  expect((await readRequest(bench, second)).started).toBe((await readRequest(bench, first)).started);
   expect(await runOf(bench, second)).toMatchObject({ outcome: 'complete' });
   expect(bench.provider.names()).toEqual(['x=1']);
 });
@@ -79,7 +79,7 @@ test.each([
   const { bench, box } = await drifted();
   const sk = await ticks(bench, box, { login });
   await bench.quiet();
-  expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('NOT_AN_APPROVER') });
+  expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('NOT_AN_APPROVER') });
   expect(bench.provider.names()).toEqual(['x=by hand']);
 });
 
@@ -89,7 +89,7 @@ test('a request during a freeze is refused with the end time', async () => {
   await freeze(bench.world(), '7101', 'production', { by: { name: 'ada', through: 'aws' }, start: 'freeze', at: now }, '2h', 'year end');
   const sk = await ticks(bench, box);
   await bench.quiet();
-  expect(await tickAs(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('is frozen until') });
+  expect(await readRequest(bench, sk)).toMatchObject({ state: 'refused', say: expect.stringContaining('is frozen until') });
   expect(bench.provider.names()).toEqual(['x=by hand']);
 });
 
@@ -107,7 +107,7 @@ test('a request approves a run that is waiting on the same changes', async () =>
   await bench.memory.table.write(key, { set: { open } }, { is: 'always' });
   const sk = await ticks(bench, boxes.apply);
   await bench.quiet();
-  expect(await tickAs(bench, sk)).toMatchObject({ state: 'done', started: id });
+  expect(await readRequest(bench, sk)).toMatchObject({ state: 'done', started: id });
   expect(await bench.run(id)).toMatchObject({ outcome: 'complete' });
   expect(bench.provider.names()).toEqual(['x=2']);
   expect((await bench.report(id)).decisions).toMatchObject([{ person: 'kim', through: 'tick' }]);
