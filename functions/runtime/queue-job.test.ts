@@ -91,7 +91,7 @@ describe('a job that fails', () => {
   it('with RetryLater is requeued without an error log', async () => {
     const bench = openWorkbench();
     const world = bench.world();
-    const table = { ...world.table, get: () => Promise.reject(new RetryLater('somebody is at it', 7)) };
+    const table = { ...world.table, get: () => Promise.reject(new RetryLater('claimed by another worker', 7)) };
     const handedBack: number[] = [];
     const job = controlJob(
       async () => ({ ...world, table }),

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../json/sha256.ts';
 
 /** Determines a run's scope. `defaultBranch` is undefined if the code host cannot be queried. */
 export interface ScopeSource {
@@ -55,5 +55,5 @@ export function slugOf(scope: string): string {
     .toLowerCase()
     .slice(0, 27)
     .replace(/-$/, '');
-  return `${readable}-${createHash('sha256').update(owner.branch).digest('hex').slice(0, 12)}`;
+  return `${readable}-${sha256(owner.branch).slice(0, 12)}`;
 }

@@ -103,9 +103,9 @@ export interface CodeHost {
   inTeam(repository: Repository, team: string, login: string): Promise<boolean | 'hidden'>;
   /** Logins of a commit's author and committer, and of those who opened, queued or merged the pull requests merged with it. */
   authorsOf(repository: Repository, commit: string): Promise<readonly string[]>;
-  /** Undefined on a host that has no comments and checks. */
+  /** Undefined if the code host has no comments or checks, as with local git. */
   readonly surfaces?: HostChannels;
-  /** Undefined on a host that has no issues. */
+  /** Undefined if the code host has no issues. */
   readonly issues?: HostIssues;
   /** Undefined on a host that has no webhooks. */
   readonly deliveries?: HostDeliveries;
@@ -133,7 +133,7 @@ export interface CheckRun {
   readonly title: string;
   readonly summary: string;
   readonly text?: string;
-  /** At most three; absent: none. */
+  /** Up to three buttons. */
   readonly actions?: readonly CheckAction[];
 }
 

@@ -6,7 +6,7 @@ export interface Span {
   readonly end: number;
 }
 
-/** Finds many forms in one pass. Forms may be added at any time. */
+/** Finds all encoded forms of the registered secrets in one pass. Forms may be added at any time. */
 export interface Matcher {
   add(forms: readonly Form[]): void;
   /** Returns all matches in order, with overlaps merged. */

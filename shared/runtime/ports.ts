@@ -19,7 +19,7 @@ import type { SecretSource } from '../secrets/source.ts';
 
 /** Timeouts from the CloudFormation template, in milliseconds. */
 export interface Timing {
-  /** How long a lease lives without renewal. */
+  /** Time until a lease expires unless it is renewed, in ms. */
   readonly leaseTtl: number;
   /** The shortest lease that policy may set. Defaults to the lesser of five minutes and `leaseTtl`. */
   readonly leastLeaseTtl?: number;

@@ -1,15 +1,11 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../json/sha256.ts';
 import type { LineSpec } from '../model/run/run-line.ts';
 import { absent, any, below } from '../ports/condition.ts';
 import { pauseKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 import type { BasePorts } from './ports.ts';
 
-const accountHash = (spec: Pick<LineSpec, 'provider' | 'account'>): string =>
-  createHash('sha256')
-    .update(JSON.stringify(spec.account ?? spec.provider))
-    .digest('hex')
-    .slice(0, 32);
+const accountHash = (spec: Pick<LineSpec, 'provider' | 'account'>): string => sha256(JSON.stringify(spec.account ?? spec.provider)).slice(0, 32);
 
 /** When the provider account's Retry-After ends (epoch ms), or undefined if it is not paused. */
 export async function pausedUntil(ports: BasePorts, spec: Pick<LineSpec, 'adapter' | 'provider' | 'account'>): Promise<number | undefined> {

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import type { Problem } from '../errors/error.ts';
+import { sha256 } from '../json/sha256.ts';
 import type { FileKind } from './file-kind.ts';
 
 export type FileText = { readonly text: string; readonly hash: string } | { readonly problem: Problem };
@@ -26,7 +26,7 @@ export function fileText(bytes: Uint8Array | string, file: string, kind: FileKin
   }
   const control = controlCharacter(text, file, kind);
   if (control !== undefined) return { problem: control };
-  return { text, hash: createHash('sha256').update(raw).digest('hex') };
+  return { text, hash: sha256(raw) };
 }
 
 const formatSize = (bytes: number): string => (bytes < 1024 * 1024 ? `${bytes / 1024} KiB` : `${bytes / 1024 / 1024} MiB`);

@@ -6,7 +6,7 @@ import { playOut, simulatedWaits, type Waits } from '../performance/bench/domain
 import { type Jobs, post } from '../support/house/mail.ts';
 import type { Workbench } from '../support/ports/workbench.ts';
 
-/** The times of a deployed stack. */
+/** The timeouts of a deployed installation. */
 export const timing: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
 
 /** An error as the AWS SDK throws it. */

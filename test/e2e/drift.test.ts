@@ -248,7 +248,7 @@ describe('a run that may not start', () => {
     const run = await harness.runOf(pull.sha, (one) => one.phase === 'awaiting');
 
     expect(writes(since)).toEqual([]);
-    const after = await advanceUntil(harness.stack, 'the question on the check', async () => {
+    const after = await advanceUntil(harness.stack, 'the approval request on the check', async () => {
       const seen = await standing(harness, pull);
       return seen.checks[0]?.conclusion === 'action_required' ? seen : undefined;
     });

@@ -53,7 +53,7 @@ describe('a merge to the default branch', () => {
     const asked = await harness.runOf(sha, awaitsApproval);
     expect(asked).toMatchObject({ environment: 'production', scope: 'main', triggeredBy: 'kim' });
     expect(providerWrites(harness, since)).toEqual([]);
-    await advanceUntil(harness.stack, 'the question on the commit', () => checksOf(sha).find(({ conclusion }) => conclusion !== null));
+    await advanceUntil(harness.stack, 'the approval request on the commit', () => checksOf(sha).find(({ conclusion }) => conclusion !== null));
     expect(commentsOn(number)).toEqual([expect.stringContaining('Waiting for approval')]);
     expect(checksOf(sha)).toMatchObject([{ name: 'lockkeeper / production', conclusion: 'action_required', externalId: asked.id }]);
 

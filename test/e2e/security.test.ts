@@ -184,7 +184,7 @@ async function refusalOf(at: EmulatorHarness, run: Run, person: Person): Promise
   const question = { ...(run.question as NonNullable<Run['question']>), run: run.id };
   await recordDecision({ table: at.table, ids: ulids() }, question, { verdict: 'approve', person, at: new Date().toISOString() });
   await queuesOf(at).control({ format: 1, run: run.id, group: run.repository.id });
-  return advanceUntil(at.stack, `the answer of ${person.name} is judged`, async () => {
+  return advanceUntil(at.stack, `the decision of ${person.name} is evaluated`, async () => {
     const [mine] = (await readDecisions(at.table, question)).filter((one) => JSON.stringify(one.person) === JSON.stringify(person));
     return mine?.ignored;
   });

@@ -83,7 +83,7 @@ describe('a stack of a pull request', () => {
     const pull = openStackPull(harness, 'deaf');
     await deliverPull(harness, pull, 'opened');
     await approve(harness, await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting'));
-    const deaf = await until('the tool is at work', () => tool.calls().filter(({ call }) => call === 'apply')[1]);
+    const deaf = await until('the tool is running', () => tool.calls().filter(({ call }) => call === 'apply')[1]);
     const [job] = harness.stack.buildPids();
     await cancel(harness, await harness.runOf(pull.sha, () => true));
     await advanceUntilStopped(harness.stack, job);

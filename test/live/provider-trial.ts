@@ -68,7 +68,7 @@ function connect(op: Op, params: Params, { credential, provider, url }: Provider
       fault = 'nonsense';
     },
     settle: () => {},
-    // Reading by the unique name finds a create whose answer was lost, and nothing that belongs to anybody else.
+    // Reading by the unique name finds a resource whose create response was lost, and never another run's resources.
     async stop() {
       fault = undefined;
       if (writes() === 0) return;

@@ -1,3 +1,5 @@
+import { isPlainMap } from '../../errors/quoted.ts';
+
 /** A field is a top-level name or a JSON Pointer (RFC 6901). The empty string means the whole document, and `/` the member with an empty name. */
 
 /** Splits a field into segments: `/a/b~1c` gives `a` and `b/c`. */
@@ -43,11 +45,9 @@ function setAt(node: unknown, [step, ...rest]: readonly string[], value: unknown
 
 /** Merges objects recursively. For other values, `other` wins. */
 export function deepMerge(one: unknown, other: unknown): unknown {
-  if (!isMap(one) || !isMap(other)) return other;
+  if (!isPlainMap(one) || !isPlainMap(other)) return other;
   const names = [...new Set([...Object.keys(one), ...Object.keys(other)])];
   return Object.fromEntries(
     names.map((name) => [name, !Object.hasOwn(other, name) ? one[name] : Object.hasOwn(one, name) ? deepMerge(one[name], other[name]) : other[name]]),
   );
 }
-
-const isMap = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { LockkeeperError } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
@@ -72,8 +72,6 @@ function idempotencyKey({ scope, line, ledger }: ApplyContext, { entry, identity
 /** Idempotency key for an action's undo request. Stable until the entry is removed. */
 export const undoIdempotencyKey = (scope: string, entry: Entry): string =>
   `lockkeeper-${sha256(JSON.stringify(['undo', scope, entry.key, entry.action?.at ?? ''])).slice(0, 40)}`;
-
-const sha256 = (text: string): string => createHash('sha256').update(text, 'utf8').digest('hex');
 
 /** Skips the deadline check: a request that the provider accepted must always be recorded. */
 async function record(job: ApplyContext, evaluation: ActionEvaluation): Promise<void> {

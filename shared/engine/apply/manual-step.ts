@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { LockkeeperError } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
@@ -32,12 +32,7 @@ export interface StepEvaluation {
 
 /** Includes the action, so doing and undoing a step need separate confirmations even with identical text. */
 export const fingerprintOfStep = (ports: Pick<WorkerPorts, 'keys'>, action: 'do' | 'undo', title: string, text: string): Fingerprint =>
-  fingerprint(
-    ports.keys.fingerprint,
-    createHash('sha256')
-      .update(JSON.stringify([action, title, text]), 'utf8')
-      .digest('hex'),
-  );
+  fingerprint(ports.keys.fingerprint, sha256(JSON.stringify([action, title, text])));
 
 /**
  * Decides whether a manual step is done. A user's confirmation is final, even if the provider disagrees. A step verified only at the provider

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import type { Problem } from '../../errors/error.ts';
 import { listed } from '../../errors/quoted.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Outputs, ResourceChange } from '../../model/op/op.ts';
@@ -42,7 +42,7 @@ function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fing
     else if (part.once?.key === key.id) pieces.push(`once ${part.once.mac}`);
     else return undefined;
   }
-  return fingerprint(key, createHash('sha256').update(JSON.stringify(pieces)).digest('hex'));
+  return fingerprint(key, sha256(JSON.stringify(pieces)));
 }
 
 const onceLeaves = (params: ResolvedParams): { ref: string; value: Extract<Value, { kind: 'known' | 'keep' }>; parts: readonly OncePart[] }[] =>

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { ResourceChange } from '../../model/op/op.ts';
 import type { ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
@@ -62,5 +62,5 @@ function driftFingerprint({ ports, op, call }: InspectContext, { change, live }:
   const held = left.flatMap(({ path, hashBefore }) => (hashBefore === undefined ? [] : [[path, fingerprint(ports.keys.fingerprint, hashBefore)] as const]));
   const whole = live && held.length === 0 ? fingerprint(ports.keys.fingerprint, live.hash) : undefined;
   const seen = [addressOf(op, call, change), drifted, live === undefined ? null : (storableIdAndLabel(ports, live).id ?? null), held, whole ?? null];
-  return createHash('sha256').update(canonicalJson(seen)).digest('hex');
+  return sha256(canonicalJson(seen));
 }

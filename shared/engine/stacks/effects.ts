@@ -13,7 +13,7 @@ import { fieldsOf, withinValueBudget } from './fields.ts';
 export const stackKey = ({ path, stack, backend }: StackRoot): string =>
   `${path}${stack === undefined ? '' : `#${stack}`}${backend === undefined ? '' : `@${backend}`}`;
 
-/** The key of one resource of a stack. */
+/** Identifies one resource within a stack. */
 export const inStack = (stack: string, address: string): string => `${stack}/${address}`;
 
 /** One effect per resource in the plan. If any of them writes, adds a head effect for the whole stack that identifies the saved plan. */

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import type { Attribute, DriftFields } from '../../drift/format/record.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { type Effect, isWrite, withoutSavedPlan } from '../../model/approval/effect.ts';
 import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
@@ -136,7 +136,5 @@ function sideOf(value: unknown): Side {
 function driftFingerprint({ effectAddress, drifted, record, change }: ClassifiedResource): string {
   const live = (record?.attributes ?? []).map(({ path, after, fingerprints }) => [path, fingerprints?.after ?? null, after ?? null]);
   const whole = live.length === 0 && drifted === 'changed' ? (change?.before?.mac ?? null) : null;
-  return createHash('sha256')
-    .update(canonicalJson([effectAddress, drifted, live, whole]))
-    .digest('hex');
+  return sha256(canonicalJson([effectAddress, drifted, live, whole]));
 }

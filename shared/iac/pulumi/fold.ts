@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { deposedAddress } from '../../drift/readers/parsing/reading.ts';
 import { UnreadableError } from '../../drift/readers/parsing/unreadable.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { StackAction } from '../../model/iac/tool-work.ts';
 import type { PulumiStep } from './event.ts';
 
@@ -77,11 +77,4 @@ function deletesDeposedCopy(step: PulumiStep, all: readonly PulumiStep[]): boole
   return step.old?.deposed === true;
 }
 
-const deposedAddressOf = ({ urn, old }: PulumiStep): string =>
-  deposedAddress(
-    urn,
-    createHash('sha256')
-      .update(old?.id ?? '')
-      .digest('hex')
-      .slice(0, 8),
-  );
+const deposedAddressOf = ({ urn, old }: PulumiStep): string => deposedAddress(urn, sha256(old?.id ?? '').slice(0, 8));

@@ -1,8 +1,9 @@
 /** Backend settings: which of them locate a state, and what `init` recorded. */
-import { createHash } from 'node:crypto';
+
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { BackendConfig } from '../../model/iac/tool-work.ts';
 
 /** Settings that select a state, across the built-in backends. Stack identities depend on this list: changing it re-identifies stacks. */
@@ -22,10 +23,7 @@ export function backendId(config: BackendConfig): string | undefined {
   const files = config.flatMap((part) => (typeof part === 'string' ? [posix.normalize(part)] : []));
   const values = config.flatMap((part) => (typeof part === 'string' ? [] : Object.entries(part))).filter(([name]) => locatesState(name));
   if (files.length + values.length === 0) return undefined;
-  return createHash('sha256')
-    .update(canonicalJson([files, Object.fromEntries(values)]))
-    .digest('hex')
-    .slice(0, 12);
+  return sha256(canonicalJson([files, Object.fromEntries(values)])).slice(0, 12);
 }
 
 const shellWord = /(?:[^\s"']|"[^"]*"|'[^']*')+/g;

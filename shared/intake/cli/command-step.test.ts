@@ -206,7 +206,7 @@ test('a retry creates a new run attributed to the caller', async () => {
 test('GitHub failures are retried, and a dead-lettered command gets a result', async () => {
   const id = await record();
   bench.code.onAsk = () => {
-    throw new Error('the host is down');
+    throw new Error('GitHub is unavailable');
   };
   await bench.quiet();
   expect(await readCommand(id)).toMatchObject({ status: 'died', problem: { code: 'INTERRUPTED' } });

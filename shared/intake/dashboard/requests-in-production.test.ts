@@ -73,8 +73,8 @@ test('two requests from one user count as one approval [SEC-71]', async () => {
 });
 
 test.each([
-  ['somebody who is no approver', 'sam'],
-  ['whoever wrote the commit', 'alex'],
+  ['a user who is not an approver', 'sam'],
+  ['the commit author', 'alex'],
 ])('a request from %s starts no run [SEC-70]', async (_who, login) => {
   const { bench, box } = await drifted();
   const sk = await ticks(bench, box, { login });

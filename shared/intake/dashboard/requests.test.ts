@@ -123,7 +123,7 @@ describe('a dashboard request in an unprotected environment (I7)', () => {
   test.each([
     ['a reader', { login: 'sam' }, 'NOT_AN_APPROVER'],
     ['an app', { login: 'helper[bot]', type: 'Bot' }, 'APPROVER_NOT_A_PERSON'],
-    ['somebody GitHub does not know', { login: 'nobody' }, 'NOT_AN_APPROVER'],
+    ['a user unknown to GitHub', { login: 'nobody' }, 'NOT_AN_APPROVER'],
   ])('starts no run when made by %s', async (_who, by, code) => {
     const { bench, boxes } = await drifted();
     const sk = await ticks(bench, boxes.repair, by);

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { submitDecision } from '../../approvals/submit-decision.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { RequestedChanges } from '../../model/dashboard/requested-changes.ts';
 import type { Run } from '../../model/run/run.ts';
 import { approvalRequestOf } from '../../model/run/run.ts';
@@ -18,9 +18,7 @@ const maxAttempts = 100;
 
 /** The idempotency key of a checkbox's nth run. */
 const startOf = ({ repository, box, plan, environment, line, digest, run }: DashboardRequest, attempt: number): string =>
-  `tick#${createHash('sha256')
-    .update(JSON.stringify([repository, box, plan, environment, digest, run, attempt, ...(line === undefined ? [] : [line])]))
-    .digest('hex')}`;
+  `tick#${sha256(JSON.stringify([repository, box, plan, environment, digest, run, attempt, ...(line === undefined ? [] : [line])]))}`;
 
 /** Identifies a checkbox's existing or next run. */
 export interface CheckboxRun {

@@ -158,7 +158,7 @@ describe('a push to the default branch', () => {
     const id = await bench.push('one', lines);
     let asked = 0;
     bench.code.onAsk = (question) => {
-      if (question === 'branchTip' && runsOf(bench).length > 0 && ++asked < 40) throw new Error('the host is away');
+      if (question === 'branchTip' && runsOf(bench).length > 0 && ++asked < 40) throw new Error('GitHub is unavailable');
     };
     await bench.quiet();
     expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'failed' });
@@ -231,7 +231,7 @@ describe('a pushed commit’s approval request', () => {
   test('skips only the comment if the pull request lookup fails', async () => {
     const bench = merged();
     bench.code.onAsk = (question) => {
-      if (question === 'mergedPullRequest') throw new Error('the host is away');
+      if (question === 'mergedPullRequest') throw new Error('GitHub is unavailable');
     };
     expect(await pushed(bench, 'one')).toMatchObject({ phase: 'awaiting' });
     expect(checkOf(bench, 'one')).toMatchObject({ conclusion: 'action_required' });

@@ -1,8 +1,8 @@
-import { createHash } from 'node:crypto';
 import { controlFormat } from '../../../events/control-message.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { OpenPullRequest, Repository } from '../../ports/code-host.ts';
 import { absent } from '../../ports/condition.ts';
@@ -84,7 +84,7 @@ async function record(ports: Ports, repository: Repository, pull: OpenPullReques
   const event: Omit<InboundEventOf<'pull_request'>, 'writeId'> = {
     format: 1,
     kind: 'intake',
-    id: createHash('sha256').update(deliveryId).digest('hex').slice(0, 32),
+    id: sha256(deliveryId).slice(0, 32),
     source: 'github',
     event: 'pull_request',
     action: 'synchronize',

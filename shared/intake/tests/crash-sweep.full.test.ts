@@ -26,7 +26,7 @@ async function failed(bench: Workbench): Promise<Run> {
 }
 
 sweepFaults('wherever one fault falls (P6, I10, I11)', {
-  'a push asks one question, shown on its commit and on the merged pull request': async (bench) => {
+  'a push creates one approval request, shown on its commit and on the merged pull request': async (bench) => {
     bench.code.merged.set(commitOf('one'), 7);
     const id = await bench.push('one', lines);
     await settled(bench, () => hasUnprocessedEvent(bench) || !runsOf(bench).some((run) => run.phase === 'awaiting'));

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { type Effect, isWrite, sortEffects, withoutSavedPlan } from './effect.ts';
 import { type FoundPlan, findPlanDocument } from './plan-document.ts';
@@ -44,5 +44,3 @@ function planWrites(found: FoundPlan): LineEffects {
   if (!found.document) throw new LockkeeperError(found.problem);
   return normalizeWrites(found.document.lines);
 }
-
-const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');

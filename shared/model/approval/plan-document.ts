@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
 import type { DriftKind } from '../ledger/drift.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
@@ -63,8 +63,6 @@ export interface AcceptedDrift {
   readonly paths: readonly string[];
   readonly until: string;
 }
-
-const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 export const planKey = (digest: string): string => `plans/${digest}.json`;
 

@@ -1,6 +1,7 @@
 /** Types for a parsed `release.plan.yaml`, before references and secrets are resolved. */
 
 import type { Position } from '../../errors/error.ts';
+import { isPlainMap } from '../../errors/quoted.ts';
 import type { Path, PositionOf } from '../../yaml/path.ts';
 
 export type Scalar = string | number | boolean;
@@ -30,11 +31,10 @@ export interface KeepForm {
 }
 
 /** Also matches a `TextForm`, so check {@link isText} first where one can occur. */
-export const isFrom = (value: unknown): value is FromForm => isMap(value) && typeof value['from'] === 'string';
+export const isFrom = (value: unknown): value is FromForm => isPlainMap(value) && typeof value['from'] === 'string';
 export const isText = (value: unknown): value is TextForm => isFrom(value) && Array.isArray((value as Partial<TextForm>).parts);
-export const isSecret = (value: unknown): value is SecretForm => isMap(value) && typeof value['secret'] === 'string';
-export const isKeep = (value: unknown): value is KeepForm => isMap(value) && value['keep'] === true;
-const isMap = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);
+export const isSecret = (value: unknown): value is SecretForm => isPlainMap(value) && typeof value['secret'] === 'string';
+export const isKeep = (value: unknown): value is KeepForm => isPlainMap(value) && value['keep'] === true;
 
 export type Params = { readonly [name: string]: PlanValue };
 

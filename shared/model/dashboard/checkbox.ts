@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../json/sha256.ts';
 
 /** What a checkbox requests: apply pending changes, repair drift, or rescan the repository. */
 export type CheckboxKind = 'apply' | 'repair' | 'rescan';
@@ -29,10 +29,7 @@ export const checkboxId = ({ box, plan, environment, line, digest, run, no, agai
 export const rescanRun = 'all';
 
 /** A rescan approves nothing, so its digest is constant per repository. */
-export const rescanDigest = (repository: string): string =>
-  createHash('sha256')
-    .update(JSON.stringify(['rescan', repository, rescanRun]))
-    .digest('hex');
+export const rescanDigest = (repository: string): string => sha256(JSON.stringify(['rescan', repository, rescanRun]));
 
 /** Identifies a checkbox regardless of its sequence number. */
 export const checkboxKey = ({ box, plan, environment, line, run, digest }: Omit<CheckboxMarker, 'no'>): string =>

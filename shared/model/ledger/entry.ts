@@ -123,7 +123,7 @@ export interface StackEntry extends StackInputs {
 export interface Original {
   /** The provider's id at that time. A resource recreated outside Lockkeeper has a different one. */
   readonly id: string;
-  /** Fingerprint of that state. */
+  /** Fingerprint of the state. */
   readonly of: Fingerprint;
   /** The value, encrypted with the long-lived key and the identity as associated data. Absent if the provider hides it. */
   readonly sealed?: string;

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../json/sha256.ts';
 
 /** Uniquely identifies a resource by adapter, the provider's account ids, and the adapter's key. */
 export interface Identity {
@@ -10,7 +10,5 @@ export interface Identity {
 /** Hex SHA-256 of the identity with sorted account fields. Used as the claim's key. */
 export function identityHash(identity: Identity): string {
   const account = Object.entries(identity.account).sort(([a], [b]) => (a < b ? -1 : 1));
-  return createHash('sha256')
-    .update(JSON.stringify([identity.adapter, account, identity.key]))
-    .digest('hex');
+  return sha256(JSON.stringify([identity.adapter, account, identity.key]));
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../json/sha256.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Scalar } from '../config/plan.ts';
 
@@ -88,7 +88,7 @@ export interface FieldHashes {
 }
 
 /** Hex SHA-256 of a value's text. Ops hash attributes and the engine hashes outputs this way, so that they can be compared. */
-export const hashOfValue = (value: Scalar): string => createHash('sha256').update(String(value), 'utf8').digest('hex');
+export const hashOfValue = (value: Scalar): string => sha256(String(value));
 
 /** Hashes an attribute's values. @param before the live value. @param after the planned value. */
 export function fieldHashes(before: Scalar | undefined, after: Value | undefined): FieldHashes {

@@ -10,7 +10,7 @@ describe('an attribute of a stored plan', () => {
     ['was shown in clear on one side', field({ state: 'sensitive' }, { state: 'literal', value: 'two' }), '(sensitive) → "two"'],
     ['is a secret', field({ state: 'sensitive' }, { state: 'secret', ref: 'env://KEY' }), 'changed'],
     ['is there for the first time', field({ state: 'absent' }, { state: 'sensitive', ref: 'db.url' }), '(none) → (sensitive ← db.url)'],
-    ['was shown to nobody', undefined, 'changed'],
+    ['was never displayed', undefined, 'changed'],
   ])('that %s', (_what, shown, text) => expect(pathText({}, shown)).toBe(text));
 
   it('that waits for an output names the output', () => {

@@ -99,7 +99,7 @@ describe('renderTerminal', () => {
   it.each([
     ['ends first', '2026-03-02T08:00:00.000Z', /Next +Approved changes wait until the freeze ends\./],
     [
-      'outlasts the question',
+      'outlasts the approval request',
       '2026-03-09T08:00:00.000Z',
       /Next +The approval request expires first, at 2026-03-02 09:30 UTC.*\n +lockkeeper retry 5d41402abc4b\n/,
     ],

@@ -84,7 +84,7 @@ describe('asciiJson', () => {
 
 describe('a message', () => {
   it.each([
-    ['shows what stands between backticks as code', 'type `lockkeeper plan --pr 4` #1', 'type `lockkeeper plan --pr 4` #&#8203;1'],
+    ['shows text between backticks as code', 'type `lockkeeper plan --pr 4` #1', 'type `lockkeeper plan --pr 4` #&#8203;1'],
     ['escapes a backtick without its other half', 'a ` b', 'a &#96; b'],
     ['keeps codes apart that touch', '`a``b`', '`a` `b`'],
     ['says a time to the minute', 'at 2026-11-30T17:05:14.249Z', 'at 2026-11-30 17:05 UTC'],

@@ -17,10 +17,10 @@ describe('a stored report', () => {
 
   it.each<[string, string, (report: RunReport) => object]>([
     ['a line without a status', 'lines.0.status', ({ lines: [first] }) => ({ lines: [{ ...first, status: undefined }] })],
-    ['a line of a status that nobody knows', 'lines.0.status', ({ lines: [first] }) => ({ lines: [{ ...first, status: '__proto__' }] })],
+    ['a line with an unknown status', 'lines.0.status', ({ lines: [first] }) => ({ lines: [{ ...first, status: '__proto__' }] })],
     ['changes that are no list', 'lines.0.changes', ({ lines: [first] }) => ({ lines: [{ ...first, changes: '' }] })],
     ['a note that is no text', 'lines.0.notes.a', ({ lines: [first] }) => ({ lines: [{ ...first, notes: { a: null } }] })],
-    ['a warning of a code that nobody knows', 'warnings.0', () => ({ warnings: [{ code: 'constructor', message: 'x' }] })],
+    ['a warning with an unknown code', 'warnings.0', () => ({ warnings: [{ code: 'constructor', message: 'x' }] })],
     ['a time that is none', 'question.expiresAt', () => ({ question: { digest: 'd', expiresAt: 'soon' } })],
   ])('with %s is reported as corrupt, with the path', async (_what, at, change) => {
     const report = await stored();

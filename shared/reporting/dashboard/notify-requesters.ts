@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../json/sha256.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
@@ -24,11 +24,7 @@ export async function notifyRequesters(
   }
 }
 
-const commentKey = ({ by, at }: DashboardRequest): string =>
-  createHash('sha256')
-    .update(JSON.stringify([by?.login, Math.floor(Date.parse(at) / batchWindowMs)]))
-    .digest('hex')
-    .slice(0, 16);
+const commentKey = ({ by, at }: DashboardRequest): string => sha256(JSON.stringify([by?.login, Math.floor(Date.parse(at) / batchWindowMs)])).slice(0, 16);
 
 function linesOf(requests: readonly DashboardRequest[]): string {
   const oldest = requests.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at) || a.no - b.no);

@@ -26,7 +26,6 @@ export function recordsOfLedger({ plan, ledger, declared, observedAt }: LedgerRe
 
 /** An unresolved intent means that the resource may or may not exist. */
 function entryFields(entry: Entry): Pick<DriftFields, 'status'> & Partial<DriftFields> {
-  if (isIntent(entry))
-    return { status: 'not-observed', unobserved: { reason: 'in-motion', detail: 'Its creation was begun, and what came of it is not recorded.' } };
+  if (isIntent(entry)) return { status: 'not-observed', unobserved: { reason: 'in-motion', detail: 'Creation started, but its result was not recorded.' } };
   return { status: 'recorded', ownership: { verdict: 'owned', by: 'record' }, ...(isOrphan(entry) ? { evidence: { engineCode: 'orphan' } } : {}) };
 }

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { approvalRequestOf, type Run } from '../../model/run/run.ts';
@@ -176,4 +176,4 @@ async function trySlack(ports: Ports, run: Run, show: () => Promise<void>): Prom
   });
 }
 
-const hashOf = (message: ChatMessage): string => createHash('sha256').update(JSON.stringify(message)).digest('hex').slice(0, 32);
+const hashOf = (message: ChatMessage): string => sha256(JSON.stringify(message)).slice(0, 32);

@@ -19,7 +19,7 @@ export interface Lease {
   readonly released: boolean;
   /** Equals `fence` once every ledger line and the head carry this fence. */
   readonly sealedAt: number;
-  /** Runs that wait for the release. */
+  /** Runs waiting for this lease to be released. */
   readonly waiters: readonly string[];
   /** Lease duration in ms from policy. Defaults to the installation's setting. */
   readonly ttl?: number;

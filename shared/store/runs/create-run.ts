@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../json/sha256.ts';
 import type { Run } from '../../model/run/run.ts';
 import { initialKind, isScan, kindTraits } from '../../model/run/run-kind.ts';
 import { absent } from '../../ports/condition.ts';
@@ -16,10 +16,7 @@ export type NewRun = Pick<Run, 'intent' | 'repository' | 'plan' | 'environment' 
 
 /** Derives the run id from its trigger, so a duplicate event cannot start a second run (P6). */
 export const runIdOf = (start: string, { plan, environment }: { readonly plan: { readonly name: string }; readonly environment: string }): string =>
-  createHash('sha256')
-    .update(JSON.stringify([start, plan.name, environment]))
-    .digest('hex')
-    .slice(0, 32);
+  sha256(JSON.stringify([start, plan.name, environment])).slice(0, 32);
 
 /**
  * Creates a run if it does not exist and queues its next step. Safe to repeat.

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import { sha256 } from '../../json/sha256.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { policyPath } from '../../policy/policy-file.ts';
@@ -29,7 +29,7 @@ export async function storeHostSnapshot(ports: Ports, run: Run, source: Pick<Hos
   const object = `runs/${run.id}/seen-${run.round}-${run.step?.attempt ?? 0}.json`;
   await ports.objects.put(object, body, { ifAbsent: true });
   const stored = await ports.objects.get(object);
-  return { seen: { object, hash: hashOf(stored?.body ?? body), policy: policyHash(source.policy) } };
+  return { seen: { object, hash: sha256(stored?.body ?? body), policy: policyHash(source.policy) } };
 }
 
 /** Updates the snapshot's policy, so an approver who was removed before an outage cannot use break-glass. Returns the updated run. */
@@ -39,7 +39,7 @@ export async function updateSnapshotPolicy(ports: Ports, run: Run, read: { reado
   if (!before) return run;
   const { policy: _older, ...rest } = before;
   const body = JSON.stringify({ ...rest, ...(read.text === undefined ? {} : { policy: read.text }) } satisfies HostSnapshot);
-  const hash = hashOf(body);
+  const hash = sha256(body);
   const object = `runs/${run.id}/seen-${hash.slice(0, 32)}.json`;
   await ports.objects.put(object, body, { ifAbsent: true });
   const seen = { object, hash, policy: policyHash(read.text) };
@@ -49,12 +49,10 @@ export async function updateSnapshotPolicy(ports: Ports, run: Run, read: { reado
 /** The stored copy. Undefined if there is none or its hash does not match. */
 export async function readHostSnapshot({ objects }: Pick<Ports, 'objects'>, { seen: known }: Run): Promise<HostSnapshot | undefined> {
   const stored = known && (await objects.get(known.object));
-  return stored && hashOf(stored.body) === known.hash ? seen.parse(JSON.parse(stored.body)) : undefined;
+  return stored && sha256(stored.body) === known.hash ? seen.parse(JSON.parse(stored.body)) : undefined;
 }
 
-const policyHash = (text: string | undefined): string => (text === undefined ? 'none' : hashOf(text));
-
-const hashOf = (body: string): string => createHash('sha256').update(body).digest('hex');
+const policyHash = (text: string | undefined): string => (text === undefined ? 'none' : sha256(text));
 
 /**
  * A code host that responds from the snapshot. It knows no roles or teams, so only approvers listed by name and mapped to an AWS principal

@@ -7,7 +7,7 @@ import { planDiffKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { runLifetime } from './run-log.ts';
 
-/** Files the diffs of a plan's stacks under its digest. The lines' own results are replaced by the apply, and by any later plan of the run. */
+/** Stores the diffs of a plan's stacks under its digest. The lines' own results are replaced by the apply, and by any later plan of the run. */
 export async function recordPlanDiffs(ports: BasePorts, digest: string, lines: readonly RunLine[]): Promise<void> {
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
   for (const { spec, result } of lines) {

@@ -21,7 +21,7 @@ async function asked(required = 1): Promise<{ bench: Workbench; run: Run }> {
 function silent(bench: Workbench, minutes: number, code: 'PROVIDER_TRANSIENT' | 'PROVIDER_AUTH' = 'PROVIDER_TRANSIENT'): void {
   const until = bench.clock.now() + minutes * minute;
   bench.code.onAsk = () => {
-    if (bench.clock.now() < until) throw new LockkeeperError({ code, message: 'the host is silent' });
+    if (bench.clock.now() < until) throw new LockkeeperError({ code, message: 'GitHub does not respond' });
   };
 }
 
@@ -86,7 +86,7 @@ describe('while GitHub is unavailable', () => {
     let judged = 0;
     bench.code.onAsk = (question) => {
       if (question === 'authorsOf') judged += 1;
-      else if (judged > 0) throw new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'the host is silent' });
+      else if (judged > 0) throw new LockkeeperError({ code: 'PROVIDER_TIMEOUT', message: 'GitHub does not respond' });
     };
     await wake(bench, run);
     await bench.quiet();
@@ -173,7 +173,7 @@ describe('while GitHub is unavailable', () => {
     bench.code.onAsk = (question) => {
       if (bench.clock.now() > until || (!read && ['defaultTip', 'file'].includes(question))) return;
       read = true;
-      throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'the host is silent' });
+      throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub does not respond' });
     };
     for (let look = 0; look < 8; look += 1) await bench.sweep(15);
     expect(broken(bench)).toEqual([]);
@@ -183,7 +183,7 @@ describe('while GitHub is unavailable', () => {
   test.each([
     ['an approval on GitHub', { name: 'ada', through: 'github' as const }],
     ['an approval in Slack', { name: 'ada', through: 'slack' as const }],
-    ['an approval of somebody whom policy does not list', throughAws('cleo')],
+    ['an approval by a user who is not in the policy', throughAws('cleo')],
     ['an approval at some machine', { name: 'ada', through: 'machine' as const }],
   ])('%s does not trigger break-glass (I7)', async (_, person) => {
     const { bench, run } = await asked();

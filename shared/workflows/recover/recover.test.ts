@@ -237,7 +237,7 @@ describe('a recovery', () => {
   test('fails immediately while another run holds the lease', async () => {
     const bench = await released();
     await lose(bench, ({ sk }) => sk === 'LEDGER#b');
-    await grantLease(bench.world(), scope, 'a run at work');
+    await grantLease(bench.world(), scope, 'an active run');
     expect(await recover(bench)).toMatchObject({ outcome: 'failed', problem: { code: 'LOCK_HELD' } });
     expect(await held(bench)).toEqual(['a x', 'a y']);
   });

@@ -304,7 +304,7 @@ test('a scan stays due while GitHub is unavailable', async () => {
   const bench = openWorkbench('deployed');
   await released(bench);
   bench.code.onAsk = () => {
-    throw new Error('the host is away');
+    throw new Error('GitHub is unavailable');
   };
   await fire(bench);
   expect(scans(bench)).toEqual([]);

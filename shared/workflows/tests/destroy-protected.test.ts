@@ -166,7 +166,7 @@ describe('a destroy with an invalid policy', () => {
     await released(bench, writing('preview'));
     let asked = 0;
     bench.code.onAsk = (what) => {
-      if (what === 'defaultTip' && ++asked > 1 && asked < 4) throw new Error('the host does not answer'); // The first call comes from the inbound event.
+      if (what === 'defaultTip' && ++asked > 1 && asked < 4) throw new Error('GitHub does not respond'); // The first call comes from the inbound event.
     };
     expect((await bench.close(7, 'one')).outcome).toBe('complete');
     expect(asked).toBe(4);

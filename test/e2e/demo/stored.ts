@@ -3,7 +3,7 @@ import { GetObjectCommand, ListObjectVersionsCommand, type ListObjectVersionsCom
 import { pollerAgent } from '../../../infra/local/data-plane/request-counts.ts';
 import type { DemoContext } from './context.ts';
 
-/** Everything that is stored, read past Lockkeeper's own code. */
+/** Reads the stored data directly, bypassing Lockkeeper's code. */
 
 const common = { region: 'us-east-1', credentials: { accessKeyId: 'local', secretAccessKey: 'local' }, customUserAgent: pollerAgent };
 

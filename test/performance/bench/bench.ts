@@ -12,8 +12,8 @@ Measures what a line costs and how long it takes, as counts, ratios and simulate
   --check   measures only counts and simulated time, and exits 1 when one misses its budget
   --only    one part, or several
   --json    as JSON
-  --record  writes the sizes of the bundles anew, against which --check holds them
-  --write   measures everything and writes docs/bench anew: on a quiet machine, some five minutes`;
+  --record  records the bundle sizes that --check compares against
+  --write   measures everything and regenerates docs/bench (about five minutes on an idle machine)`;
 
 interface Options {
   readonly check: boolean;

@@ -134,7 +134,7 @@ describe('between the Guard state and the approval check', () => {
     await deliverUntil(bench, async () => (await bench.run(run.id)).waitsUntil !== undefined);
     await holdLease(bench, false);
     const release = (call: { op: string; change?: object }) => call.op === 'write' && (call.change as { set?: { released?: true } }).set?.released === true;
-    bench.memory.faults.fail(release, new Error('died before it told the machine'));
+    bench.memory.faults.fail(release, new Error('crashed before notifying the state machine'));
     await bench.quiet();
     expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
     expect([...bench.states.open.values()]).toEqual(['ask']);

@@ -105,7 +105,7 @@ describe('an obsolete approval request (P6)', () => {
 
 function hostIsAway(bench: Workbench): void {
   bench.code.onAsk = () => {
-    throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'the host answers 502' });
+    throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub returns 502' });
   };
 }
 

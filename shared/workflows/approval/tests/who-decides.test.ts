@@ -26,8 +26,8 @@ describe('on an installation', () => {
   });
 
   test.each([
-    ['somebody with write', throughAws('bob')],
-    ['a principal that policy maps to nobody', throughAws('ada', principalOf('stranger'))],
+    ['a user with write access', throughAws('bob')],
+    ['an unmapped principal', throughAws('ada', principalOf('stranger'))],
     ['a principal that policy maps to somebody else', throughAws('ada', principalOf('bob'))],
     ['a name at a machine', atMachine],
     ['an admin’s name at a machine', { name: 'ada', through: 'machine' } as const],
@@ -261,7 +261,7 @@ describe('on the local emulator', () => {
     knowPeople(bench, ['ada'], ['ada']);
     const run = await askedRun(bench, changes, 'one', { triggeredBy: 'kim' });
     bench.code.onAsk = (question) => {
-      if (question === 'permission' || question === 'authorsOf') throw new Error('nobody is to be looked up');
+      if (question === 'permission' || question === 'authorsOf') throw new Error('unexpected user lookup');
     };
     expect((await answer(bench, run)).outcome).toBe('complete');
     expect((await bench.report(run.id)).decisions).toMatchObject([{ person: 'kim', standing: 'unverified, self' }]);

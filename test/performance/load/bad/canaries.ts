@@ -5,7 +5,7 @@ import { placeOf, spellings } from '../../../simulation/property/oracles/i1-no-s
 import { secrets } from '../../../simulation/property/plan.ts';
 import { signingSecret } from '../../../support/ports/in-slack.ts';
 
-/** What the webhooks are signed with here. */
+/** The webhook signing secret for these tests. */
 export const webhookSecret = 'canary-of-the-webhook-secret-4711';
 
 /** The harness's `env://` secrets and provider credential. */

@@ -29,7 +29,7 @@ const odd: readonly (() => unknown)[] = [
   () => deep(200),
 ];
 
-/** A copy with one to three of its places damaged. */
+/** Returns a copy that is corrupted in one to three places. */
 export function damagedValue(value: unknown, random: Random): unknown {
   let damaged = structuredClone(value);
   for (let times = 1 + random.below(3); times > 0; times -= 1) damaged = once(damaged, random);

@@ -6,7 +6,7 @@ import { readPolicy } from '../../../../shared/policy/read.ts';
 import { damagedText } from './damage.ts';
 import type { Door } from './door.ts';
 
-/** A plan with something of every kind of line in it. */
+/** A plan with every kind of line. */
 export const goodPlan = `version: 1
 environments: [preview, production]
 providers:

@@ -12,7 +12,7 @@ import { damagedValue, oddValue } from './damage.ts';
 import type { Door } from './door.ts';
 import { hooks, released } from './sent.ts';
 
-/** Sends one odd event. @returns its name. */
+/** Sends one unusual event. @returns its name. */
 type Sender = (simulator: Simulator, random: Random) => Promise<string>;
 
 const odd = (payload: object, random: Random): object => {
