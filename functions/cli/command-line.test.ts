@@ -6,7 +6,7 @@ import { commands, commandTable } from './command-table.ts';
 
 const parse = (...argv: string[]) => parseCommandLine(argv, '1.2.3');
 
-/** What a command line is refused with. */
+/** Returns the error for an invalid command line. */
 function refusal(...argv: string[]): { code: string; message: string; hint: string | undefined } {
   try {
     parse(...argv);
@@ -18,13 +18,13 @@ function refusal(...argv: string[]): { code: string; message: string; hint: stri
 }
 
 describe('a command line', () => {
-  it('names one environment alone that is frozen', () => {
+  it('rejects conflicting environments for freeze', () => {
     const frozen = ['freeze', 'production', '--until', '3d', '--reason', 'year end'];
     expect(parse(...frozen, '--env', 'production')).toMatchObject({ invocation: { env: 'production' } });
-    expect(refusal(...frozen, '--env', 'preview')).toMatchObject({ code: 'USAGE', message: expect.stringContaining('by --env of preview') });
+    expect(refusal(...frozen, '--env', 'preview')).toMatchObject({ code: 'USAGE', message: expect.stringContaining('production and --env preview') });
   });
 
-  it('has a default for whatever is not said', () => {
+  it('applies defaults', () => {
     expect(parse('plan')).toEqual({
       invocation: { command: 'plan', plan: 'release.plan.yaml', json: false, stateDir: '.lockkeeper', sim: false, local: false, reconcile: false },
     });
@@ -54,13 +54,13 @@ describe('a command line', () => {
     expect(parse('apply', '--reconcile', ...flags)).toEqual({ invocation: { command: 'apply', ...said, reconcile: true, wait: false, waitTimeout: 600 } });
   });
 
-  it('names a run for receipt and log', () => {
+  it('takes a run for receipt and log', () => {
     expect(parse('receipt')).not.toHaveProperty('invocation.run');
     expect(parse('receipt', 'abc123')).toHaveProperty('invocation.run', 'abc123');
     expect(parse('log', 'abc123')).toHaveProperty('invocation.run', 'abc123');
   });
 
-  it('names a line for adopt, accept and reconcile; an acceptance has an end and a reason', () => {
+  it('takes a line for adopt, accept and reconcile, and requires --until and --reason for accept', () => {
     expect(parse('adopt', 'env')).toMatchObject({ invocation: { command: 'adopt', line: 'env' } });
     expect(parse('reconcile', 'env')).toMatchObject({ invocation: { command: 'reconcile', line: 'env', reconcile: false } });
     const accept = parse('accept', 'env', '--until', '7d', '--reason', 'the vendor asked');
@@ -69,7 +69,7 @@ describe('a command line', () => {
     expect(refusal('adopt').code).toBe('USAGE');
   });
 
-  it('names a run for retry, and a digest for approve and reject', () => {
+  it('takes a run for retry, and a digest for approve and reject', () => {
     expect(parse('retry', 'abc123')).toHaveProperty('invocation.run', 'abc123');
     expect(parse('cancel', 'abc123')).toHaveProperty('invocation.run', 'abc123');
     expect(parse('undo', 'abc123')).toHaveProperty('invocation.run', 'abc123');
@@ -87,24 +87,24 @@ describe('a command line', () => {
     [['apply', '--recncile'], "Unknown option '--recncile' (did you mean `--reconcile`?)."],
     [['plan', '--brnch', 'x'], "Unknown option '--brnch' (did you mean `--branch`?)."],
     [['destroy', '--reconcile'], "Unknown option '--reconcile'."],
-    // A name that whoever runs the command types approves nothing.
+    // A flag must never count as an approval.
     [['apply', '--approved-by', 'kim'], expect.stringContaining("Unknown option '--approved-by'")],
     [['destroy', '--approved-by', 'kim'], expect.stringContaining("Unknown option '--approved-by'")],
     [['frobnicate'], "Unknown command 'frobnicate'."],
-    [['plan', '--pr', '0'], "Option '--pr <number>' argument '0' is invalid. It must be a whole number from 1 on."],
+    [['plan', '--pr', '0'], "Option '--pr <number>' argument '0' is invalid. It must be a positive integer."],
     [['plan', '--env'], "Option '--env <name>' argument missing."],
     [['log'], "Missing required argument 'run'."],
     [['validate', 'extra'], "Too many arguments for 'validate'. Expected 0 arguments but got 1: extra."],
-    [['--sim'], 'There is no command.'],
+    [['--sim'], 'No command given.'],
   ])('%j is refused as USAGE: %s', (argv, message) => {
     expect(refusal(...argv)).toMatchObject({ code: 'USAGE', message });
   });
 
-  it('says what there is to whoever types nothing', () => {
+  it('prints help without arguments', () => {
     expect(parseCommandLine([], '1.2.3')).toEqual({ text: expect.stringContaining('Usage: lockkeeper') });
   });
 
-  it('sends whoever mistyped a flag to the help of that command', () => {
+  it('suggests the command’s help after an unknown flag', () => {
     expect(refusal('apply', '--x').hint).toBe('Run `lockkeeper apply --help`.');
     expect(refusal('aply').hint).toBe('Run `lockkeeper --help`.');
   });
@@ -117,8 +117,8 @@ describe('a command line', () => {
   });
 });
 
-describe('the command among arguments that do not parse', () => {
-  it('is the first word that is one', () => {
+describe('findCommandName', () => {
+  it('returns the first argument that is a command', () => {
     expect(commandIn(['--nothing', 'apply'])).toBe('apply');
     expect(commandIn(['--nothing', 'toString'])).toBeNull();
   });

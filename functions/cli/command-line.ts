@@ -6,14 +6,10 @@ import type { CommandName, CommandSpec } from './command-table.ts';
 import { commands, commandTable, positive } from './command-table.ts';
 import type { Invocation } from './model/input.ts';
 
-/** What a command line comes to: something to do, or a text to print (help, version). */
+/** Either a command to run, or help or version text to print. */
 export type CommandLine = { readonly invocation: Invocation } | { readonly text: string };
 
-/**
- * Parses the arguments after the program's name. Flags may stand before and after the command.
- *
- * @throws LockkeeperError USAGE, with the nearest command or flag where there is one.
- */
+/** Parses the arguments. Global flags may come before or after the command. @throws LockkeeperError USAGE */
 export function parseCommandLine(argv: readonly string[], version: string): CommandLine {
   let invocation: Invocation | undefined;
   const printed: string[] = [];
@@ -41,7 +37,7 @@ export function parseCommandLine(argv: readonly string[], version: string): Comm
   return { text: printed.join('') };
 }
 
-/** The command among the arguments, for the answer to arguments that do not parse. */
+/** Finds the command's name even if the arguments are invalid, for the JSON error envelope. */
 export const commandIn = (argv: readonly string[]): CommandName | null =>
   (argv.find((word) => Object.hasOwn(commands, word)) as CommandName | undefined) ?? null;
 
@@ -100,22 +96,21 @@ function invocationOf(name: string, spec: CommandSpec, command: Command): Invoca
   return { json: false, sim: false, local: false, reconcile: false, ...flags, ...(pr ? { pr } : {}), command: name, ...positional };
 }
 
-/** Which of the two was meant nobody knows. */
 function otherEnvironment(name: string, flag: string, named: string): LockkeeperError {
-  const message = `${name} is told of ${named}, and by --env of ${flag}.`;
+  const message = `Conflicting environments for ${name}: ${named} and --env ${flag}.`;
   return new LockkeeperError({ code: 'USAGE', message, hint: `Name one environment: \`lockkeeper ${name} <environment>\`.` });
 }
 
 /** Some CI hosts say `false` outside a pull request. An empty `--pr "$PR"` stays an error: taken as no pull request, it would point a `destroy` at the branch. */
 const pullRequest = (text: string): number | false => text !== 'false' && (pullRequestIn(text) ?? positive(text));
 
-/** The parser's refusal in one sentence, with what was probably meant. */
+/** Converts a parser error to a one-sentence USAGE error with a spelling suggestion. */
 function usage(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
   if (error.code === 'commander.help') {
     return new LockkeeperError({
       code: 'USAGE',
-      message: 'There is no command.',
-      hint: `Use one of ${Object.keys(commands).join(', ')}; \`lockkeeper --help\` says what each does.`,
+      message: 'No command given.',
+      hint: 'Run `lockkeeper --help` to list the commands.',
     });
   }
   const message = error.message.replace(/^error: /, '').replace(/\n[\s\S]*$/, '');

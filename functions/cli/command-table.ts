@@ -41,7 +41,7 @@ const repeatable = (usage: string, help: string): Option =>
 
 export function positive(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('It must be a whole number from 1 on.');
+  throw new InvalidArgumentError('It must be a positive integer.');
 }
 
 const reconcile = flag('--reconcile', 'overwrite changes made outside Lockkeeper').default(false);

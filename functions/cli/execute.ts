@@ -22,7 +22,7 @@ export async function execute<Name extends CommandName>(name: Name, input: Input
 }
 
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */
-export function selectBackend(command: string, target: Target, context: Surroundings): Backend {
+function selectBackend(command: string, target: Target, context: Surroundings): Backend {
   const load = async (): Promise<Backend> =>
     target.stack === undefined
       ? (await import('./backends/local/backend.ts')).createLocalBackend({ ...target, command }, context)

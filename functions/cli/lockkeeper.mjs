@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * What npm puts on the path. Plain JavaScript for any Node.js from 18 on: it finds one that is new enough (the packaged one,
- * else the host's), and runs the bundled command line on it. In a checkout it builds the bundle when a source is newer.
+ * The `lockkeeper` executable. Plain JavaScript for Node.js 18 and later: finds a recent enough Node.js, packaged or installed, and runs the
+ * CLI bundle with it. In a checkout, rebuilds a stale bundle first.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -19,7 +19,6 @@ const sources = [
   'infra',
   'shared',
   'events',
-  'infra/simulator',
   'package.json',
   'package-lock.json',
   'node_modules/.package-lock.json',
@@ -33,26 +32,25 @@ if (!existsSync(bundle)) {
 }
 if (runsHere(24) || (!packaged && runsHere(22, 18))) await import(pathToFileURL(bundle).href);
 else if (packaged) run(packaged);
-else await import('./node-version.mjs'); // says what to install, and ends the process
+else await import('./node-version.mjs'); // prints what to install, and exits
 
-/** Whether the Node.js at work is this new. */
 function runsHere(major, minor = 0) {
   const [ownMajor, ownMinor] = process.versions.node.split('.').map(Number);
   return ownMajor > major || (ownMajor === major && ownMinor >= minor);
 }
 
-/** The Node.js 24 that npm installs with this package on Linux, in whichever node_modules above it lies. */
+/** Finds the Node.js 24 that npm installs with this package on Linux. */
 function packagedNode() {
   if (process.platform !== 'linux') return undefined;
   for (let folder = root; ; folder = dirname(folder)) {
     const node = join(folder, 'node_modules', `node-linux-${process.arch}`, 'bin', 'node');
-    // Where it cannot run (another C library), the host's has to do.
+    // The binary does not run with every C library. The installed Node.js is used then.
     if (existsSync(node) && (runsHere(24) || spawnSync(node, ['--version']).status === 0)) return node;
     if (folder === dirname(folder)) return undefined;
   }
 }
 
-/** A checkout is built when a source is newer than the bundle, folders included: a file may have gone. A package never is. */
+/** Compares folder times too, to detect deleted files. An installed package is never stale. */
 function isStale() {
   if (!existsSync(builder)) return false;
   return !existsSync(bundle) || sources.some((source) => newerThan(join(root, source), statSync(bundle).mtimeMs));
@@ -66,13 +64,13 @@ function newerThan(path, time) {
 }
 
 function build(node) {
-  console.error('Building the command line, once after each change of the checkout (a few seconds) …');
+  console.error('Building the CLI because the sources changed (a few seconds) …');
   const guard = join(root, 'functions', 'cli', 'node-version.mjs');
   const { status } = spawnSync(node, ['--import', pathToFileURL(guard).href, builder], { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
   if (status !== 0) process.exit(1);
 }
 
-/** Runs the bundle in a process of its own, hands signals on, and ends as it ends. */
+/** Runs the bundle in a child process, forwarding signals and the exit code. */
 function run(node) {
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));
   const child = spawn(node, [bundle, ...process.argv.slice(2)], { stdio: 'inherit' });

@@ -18,7 +18,7 @@ import { errorText } from './output/problem-text.ts';
 import { followProxyVariables } from './proxy.ts';
 import { onInterrupt } from './signals.ts';
 
-/** The command line: parses, performs, prints, and exits with the code that says how it went. */
+/** Parses the arguments, runs the command, prints the result and returns the exit code. */
 async function main(argv: readonly string[]): Promise<number> {
   const redactor = createRedactor();
   redactor.registerEnvironment(process.env);
@@ -48,10 +48,9 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** The problem with a hint that can be pasted. */
 const pasteable = (problem: Problem, argv: readonly string[]): Problem => ({ ...problem, hint: asTyped(problem.hint ?? codes[problem.code].hint, argv) });
 
-/** A text with its commands as they are to be typed: with the flags that were. A command line that did not parse has none. */
+/** Adds the user's flags to the commands suggested in a text, if the arguments are valid. */
 function asTyped(text: string, argv: readonly string[]): string {
   try {
     const parsed = parseCommandLine(argv, packageVersion());
@@ -82,15 +81,15 @@ function failed(command: CommandName | null, console: Console, json: boolean, pr
 }
 
 function stopped(argv: readonly string[], console: Console, json: boolean, { run, hint: said }: Interrupted): number {
-  const message = run !== undefined ? `Stopped; run ${run} stays where it is.` : said === undefined ? 'Stopped before a run was started.' : 'Stopped waiting.';
-  const drop = run === undefined ? '' : ` \`lockkeeper cancel ${run.slice(0, 12)}\` drops it instead.`;
-  const hint = asTyped(said ?? `The next command in this folder that sets something going finishes what was begun.${drop}`, argv);
+  const message = run !== undefined ? `Stopped waiting for run ${run}.` : said === undefined ? 'Stopped before a run was started.' : 'Stopped waiting.';
+  const drop = run === undefined ? '' : ` To abandon it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`;
+  const hint = asTyped(said ?? `The next plan or apply in this folder resumes any unfinished run.${drop}`, argv);
   if (json) console.document(failureEnvelope(commandIn(argv), { code: 'INTERRUPTED', message, hint }));
   else console.note(`${message} ${hint}`);
   return interruptedExit;
 }
 
-/** One of the process's streams, as it is before anything else is made of it. */
+/** Keeps the original `write`, which `captureFunctionOutput` later replaces on stdout. */
 const way = (stream: NodeJS.WriteStream) => ({ write: stream.write.bind(stream) as (text: string) => unknown, isTTY: stream.isTTY, columns: stream.columns });
 
 const packageVersion = (): string => (JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string }).version;
@@ -98,7 +97,7 @@ const packageVersion = (): string => (JSON.parse(readFileSync(new URL('../../pac
 process.stdout.on('error', leaveQuietly);
 process.stderr.on('error', leaveQuietly);
 
-/** The reader has gone, as `head` does. */
+/** A reader such as `head` may close the pipe early. */
 function leaveQuietly(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') process.exit(0);
   throw error;

@@ -1,4 +1,4 @@
-// Node.js 22.18 is the first that runs TypeScript as it is. npm brings Node.js 24 on Linux (x64, arm64); elsewhere the host's is used.
+// Node.js 22.18 is the first version that runs TypeScript directly. On Linux (x64, arm64), npm installs Node.js 24 with this package.
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 22 || (major === 22 && minor < 18)) {
   console.error(

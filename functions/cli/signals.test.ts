@@ -15,13 +15,13 @@ it('aborts at the first Ctrl-C, and ends the process at the second', () => {
   const signal = onInterrupt({ note: (text) => void notes.push(text) }, (code) => void exits.push(code));
   expect(signal.aborted).toBe(false);
   press();
-  expect({ aborted: signal.aborted, exits, notes }).toEqual({ aborted: true, exits: [], notes: ['Stopping. Press Ctrl-C again to leave at once.'] });
+  expect({ aborted: signal.aborted, exits, notes }).toEqual({ aborted: true, exits: [], notes: ['Stopping. Press Ctrl-C again to exit immediately.'] });
   vi.advanceTimersByTime(250);
   press();
   expect(exits).toEqual([130]);
 });
 
-it('takes the same Ctrl-C, which terminal and launcher both send, for one', () => {
+it('counts a Ctrl-C from both the terminal and the launcher once', () => {
   const exits: number[] = [];
   onInterrupt({ note: () => undefined }, (code) => void exits.push(code));
   press();

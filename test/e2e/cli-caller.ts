@@ -1,4 +1,4 @@
-/** A person's folder with a plan in a git repository, and commands run in it as processes of their own. */
+/** A temporary git repository in which tests run the CLI as child processes. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,13 +17,13 @@ export interface Ended {
 export interface Running {
   readonly child: ChildProcess;
   readonly ended: Promise<Ended>;
-  /** Resolves when stderr has said it; rejects when the command ends without. */
+  /** Resolves when stderr matches. Rejects if the command exits first. */
   says(pattern: RegExp): Promise<void>;
 }
 
 export interface Caller {
   readonly folder: string;
-  /** Variables of every command, over what a shell has. */
+  /** Extra environment variables for every command. */
   readonly environment: Record<string, string>;
   plan(text: string): void;
   start(...args: string[]): Running;
@@ -31,22 +31,21 @@ export interface Caller {
   /** Runs with `--json` and parses the one document. */
   json(...args: string[]): Promise<Ended & { readonly document: Record<string, unknown> }>;
   git(...args: string[]): string;
-  /** A copy of the folder as no command works on it. Returns its path; `remove` removes it, too. */
+  /** Copies the idle folder and returns the copy's path. `remove` deletes the copy too. */
   save(): string;
   /** Puts the folder back as it was saved, at the same path. */
   restore(saved: string): void;
   remove(): void;
 }
 
-/** Modes and times belong to it: a lock and a state folder are judged by both. */
+/** The lock and the state folder depend on file modes and times. */
 const copies = { recursive: true, preserveTimestamps: true, verbatimSymlinks: true } as const;
 
-/** What a shell has, without whatever this process's own variables would say of a release. */
+/** A minimal environment, so that this process's CI variables do not leak in. */
 const shell = { PATH: process.env['PATH'] ?? '', HOME: tmpdir() };
-/** Where one command's compiled bundle lies for the next one. */
+/** Shares the compile cache between commands. */
 const compiled = { NODE_COMPILE_CACHE: join(inject('built'), 'compiled') };
 
-/** `program`: what is run on Node.js `node` (the one of this process by default). */
 export function caller(program: string, node: string = process.execPath): Caller {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-caller-'));
   const git = (...args: string[]): string => execFileSync('git', ['-C', folder, ...args], { encoding: 'utf8', env: shell }).trim();
@@ -77,7 +76,7 @@ export function caller(program: string, node: string = process.execPath): Caller
       ended,
       says: async (pattern) => {
         while (!pattern.test(said.stderr)) {
-          if (!running.has(child)) throw new Error(`it ended without saying ${String(pattern)}: ${said.stderr}`);
+          if (!running.has(child)) throw new Error(`the command exited without printing ${String(pattern)}: ${said.stderr}`);
           await once(told, 'said');
         }
       },

@@ -1,4 +1,4 @@
-/** Against providers: what happens to a state folder when commands meet in it, are stopped, or die. */
+/** Concurrent, interrupted and killed commands in one state folder. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -57,7 +57,7 @@ function everything(folder: string): string {
 }
 
 describe('two commands in one folder', () => {
-  it('run on one stack: the second is told whose, and the first stays until it is done', async () => {
+  it('share one emulator, which runs until both finish', async () => {
     const first = await heldApply();
     sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
     const attached = me.start('apply', '--pr', '2', '--json');
@@ -65,17 +65,17 @@ describe('two commands in one folder', () => {
     // Paused, the second command stays attached until the first has finished its own run.
     attached.child.kill('SIGSTOP');
     sim.control.release();
-    await first.says(/Waiting for the command/);
+    await first.says(/Waiting for another command/);
     attached.child.kill('SIGCONT');
     const second = await attached.ended;
     expect(second.exit).toBe(0);
     expect(JSON.parse(second.stdout)).toMatchObject({ ok: true, receipt: { scope: 'pr-2', status: 'complete' } });
-    expect(second.stderr).toMatch(/`lockkeeper apply` \(process \d+\) runs the stack of this folder: .*with the credentials of that process/);
+    expect(second.stderr).toMatch(/Using the local emulator started by `lockkeeper apply` \(process \d+\), with the credentials of that process/);
     expect(await first.ended).toMatchObject({ exit: 0, signal: null });
     expect(branches()).toEqual(['main', 'lockkeeper/preview/pr-1', 'lockkeeper/preview/pr-2']);
   });
 
-  it('the second in the same scope is refused with who holds it until when, exit 3', async () => {
+  it('conflict in the same scope: the second names the lease holder and exits with 3', async () => {
     const first = await heldApply();
     const second = await me.json('apply', '--pr', '1');
     expect(second).toMatchObject({
@@ -88,7 +88,7 @@ describe('two commands in one folder', () => {
     expect((await me.json('apply', '--pr', '1')).document).toMatchObject({ ok: true, receipt: { status: 'complete' } });
   });
 
-  it('reading goes on beside a command at work', async () => {
+  it('allow a read during an apply', async () => {
     const first = await heldApply();
     expect(await me.json('show', '--pr', '1')).toMatchObject({
       exit: 0,
@@ -99,27 +99,27 @@ describe('two commands in one folder', () => {
     expect((await first.ended).exit).toBe(0);
   });
 
-  it('a command whose holder is killed takes the folder over and finishes both runs', async () => {
+  it('survive a kill of the first: the second takes over and finishes both runs', async () => {
     sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true, times: 2 });
     const first = me.start('apply', '--pr', '1');
     await first.says(/Applying/);
     const second = me.start('apply', '--pr', '2');
-    await second.says(/runs the stack of this folder/);
+    await second.says(/Using the local emulator/);
     await second.says(/Applying/);
     await sim.control.untilHeld(2);
     // The claims expire before the second command can make new ones, and while the first cannot react.
     first.child.kill('SIGSTOP');
     clock.expireClaims();
     first.child.kill('SIGKILL');
-    expect(await second.ended).toMatchObject({ exit: 0, stderr: expect.stringContaining('this one takes it over') });
+    expect(await second.ended).toMatchObject({ exit: 0, stderr: expect.stringContaining('Restarting the emulator') });
     expect(redirects()).toContain('https://pr-2.example.test/callback');
     expect((await me.json('apply', '--pr', '1')).document).toMatchObject({ ok: true, receipt: { status: 'complete' } });
     expect(branches().sort()).toEqual(['lockkeeper/preview/pr-1', 'lockkeeper/preview/pr-2', 'main']);
   });
 });
 
-describe('a command that ends in the middle of an apply', () => {
-  it('killed after the provider created and before it answered: the next one finishes, with one branch', async () => {
+describe('an interrupted apply', () => {
+  it('is finished without a duplicate after a kill between a create and its response', async () => {
     const first = me.start('apply', '--pr', '1');
     sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', kill: first.child.pid as number });
     expect((await first.ended).signal).toBe('SIGKILL');
@@ -128,23 +128,23 @@ describe('a command that ends in the middle of an apply', () => {
     clock.expireClaims();
     const next = await me.json('apply', '--pr', '1');
     expect(next).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete', managed: 2 } } });
-    expect(next.stderr).toMatch(/Run [0-9a-f]{12} \(apply of preview, pr-1\) was interrupted: it is finished first\./);
+    expect(next.stderr).toMatch(/Resuming interrupted run [0-9a-f]{12} \(apply of preview, pr-1\) first\./);
     expect(branches()).toEqual(['main', 'lockkeeper/preview/pr-1']);
     expect((await me.json('runs')).document['runs']).toMatchObject([{ status: 'complete' }, { status: 'complete' }]);
     expect((await me.json('receipt', '--pr', '1')).document).toMatchObject({ chain: { links: 2, holds: true } });
   });
 
-  it('stopped with Ctrl-C: says what stays, exits with 130, and the next one finishes', async () => {
+  it('exits with 130 on Ctrl-C, and is finished by the next command', async () => {
     const first = await heldApply();
     first.child.kill('SIGINT');
     await first.says(/Stopping/);
     sim.control.release();
-    expect(await first.ended).toMatchObject({ exit: 130, stdout: '', stderr: expect.stringMatching(/Stopped; run [0-9a-f]{32} stays where it is\./) });
+    expect(await first.ended).toMatchObject({ exit: 130, stdout: '', stderr: expect.stringMatching(/Stopped waiting for run [0-9a-f]{32}\./) });
     clock.expireClaims();
     expect((await me.json('apply', '--pr', '1')).document).toMatchObject({ ok: true, receipt: { status: 'complete', managed: 2 } });
   });
 
-  it('a second Ctrl-C ends it at once', async () => {
+  it('exits immediately on a second Ctrl-C', async () => {
     const first = await heldApply();
     first.child.kill('SIGINT');
     await first.says(/Press Ctrl-C again/);
@@ -153,10 +153,10 @@ describe('a command that ends in the middle of an apply', () => {
     first.child.kill('SIGINT');
     const { exit, stderr } = await first.ended;
     expect(exit).toBe(130);
-    expect(stderr).not.toContain('stays where it is');
+    expect(stderr).not.toContain('Stopped waiting');
   });
 
-  it('answers a program that it was stopped, in one document', async () => {
+  it('prints one error document with --json', async () => {
     const first = await heldApply('--json');
     first.child.kill('SIGTERM');
     await first.says(/Stopping/);
@@ -167,7 +167,7 @@ describe('a command that ends in the middle of an apply', () => {
 });
 
 describe('a state folder', () => {
-  it('is its owner’s alone, ignored by git, and says in one lock file who has it', async () => {
+  it('is private, ignored by git, and has one lock file naming its holder', async () => {
     const first = await heldApply();
     expect(readFileSync(join(state(), '.gitignore'), 'utf8')).toBe('*\n');
     expect(me.git('status', '--porcelain')).not.toContain('.lockkeeper');
@@ -182,7 +182,7 @@ describe('a state folder', () => {
     await first.ended;
   });
 
-  it('whose holder is long dead is taken without a word', async () => {
+  it('is taken over silently from a dead process', async () => {
     await me.run('plan', '--pr', '1');
     const [lock = ''] = readdirSync(state()).filter((name) => name.startsWith('lock.'));
     const record = JSON.parse(readFileSync(join(state(), lock), 'utf8')) as Record<string, unknown>;
@@ -190,7 +190,7 @@ describe('a state folder', () => {
     expect((await me.json('apply', '--pr', '1')).document).toMatchObject({ ok: true });
   });
 
-  it('of the fake cloud lies apart from the real one', async () => {
+  it('is separate for --sim', async () => {
     await me.run('apply', '--pr', '1');
     expect((await me.json('show', '--pr', '1', '--sim')).document).toMatchObject({ managed: [] });
     expect((await me.json('show', '--pr', '1')).document['managed']).toHaveLength(2);
@@ -199,7 +199,7 @@ describe('a state folder', () => {
     expect(existsSync(join(state(), 'sim'))).toBe(true);
   });
 
-  it('can lie elsewhere, and cannot be a file', async () => {
+  it('can be moved with --state-dir, but cannot be a file', async () => {
     writeFileSync(join(me.folder, 'taken'), '');
     expect(await me.json('apply', '--pr', '1', '--state-dir', 'taken')).toMatchObject({ exit: 2, document: { ok: false, error: { code: 'STATE_FOLDER' } } });
     expect((await me.json('apply', '--pr', '1', '--state-dir', 'elsewhere')).exit).toBe(0);
@@ -208,7 +208,7 @@ describe('a state folder', () => {
 });
 
 describe('a run', () => {
-  it('takes secrets and credentials to the provider and leaves them nowhere else', async () => {
+  it('sends secrets and credentials only to the provider', async () => {
     const canary = 'canary-dsn-3c5e7f9a1b';
     const connection = 'npg_';
     me.environment['PAYMENT_DSN'] = canary;
@@ -234,13 +234,13 @@ describe('a run', () => {
     expect(kept).not.toMatch(/canary-|npg_/);
   });
 
-  it('works on one line at a time when asked to', async () => {
+  it('processes one line at a time with --concurrency 1', async () => {
     const wide = Array.from({ length: 6 }, (_, n) => `  - { id: c${n}, adapter: clerk, op: redirect_allow, url: "https://c${n}.example.test/" }`);
     me.plan(`version: 1\nchanges:\n${wide.join('\n')}\n`);
     // real-time: latency only makes a violation easier to see; one line at a time passes at any speed.
     sim.control.rule({ provider: 'clerk', on: '* /redirect_urls', latencyMs: 30 });
     expect((await me.run('apply', '--pr', '1', '--concurrency', '1')).exit).toBe(0);
-    // A second line at work would mix its requests with those of the first.
+    // Concurrent lines would interleave their requests.
     const asked = sim.requests({ provider: 'clerk' }).flatMap(({ path, method }) => (path === '/redirect_urls' ? [method] : []));
     // Each line reads two pages and then creates. One line also lists the unmanaged URLs afterwards.
     expect(asked.join('')).toMatch(/^(GETGETPOST)+GETGET(GETGETPOST)*$/);
@@ -268,7 +268,7 @@ describe('a run', () => {
     expect(failed.stdout + failed.stderr).not.toContain('canary');
   });
 
-  it('tells that a newer commit is applied already, and leaves it', async () => {
+  it('changes nothing if a newer commit is already applied', async () => {
     await me.run('apply', '--branch', 'b');
     const old = me.git('rev-parse', 'HEAD');
     me.git('-c', 'user.name=A', '-c', 'user.email=a@example.test', 'commit', '--quiet', '--allow-empty', '--message', 'second');

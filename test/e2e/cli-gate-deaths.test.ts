@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(() => me.remove());
 
 describe('a process that ends', () => {
-  it('while its run is planned leaves it to the next command, which parks it; one question is open in the end', async () => {
+  it('during planning leaves exactly one approval request after the next command', async () => {
     const sim = await startSim();
     onTestFinished(() => sim.stop());
     const secrets = { PAYMENT_DSN: 'a-payment-dsn', NEON_API_KEY: 'a-neon-key', VERCEL_TOKEN: 'a-vercel-token' };
@@ -37,12 +37,12 @@ describe('a process that ends', () => {
     expect(runs.filter(({ status }) => status === 'awaiting')).toMatchObject([{ run }]);
   });
 
-  it.each([/At its question/, /Comparing with what was approved|Applying/, /Finishing/])(
-    'by kill -9 at %s, after the approval: the next one ends it right, with one question, one apply and one receipt',
+  it.each([/Waiting for approval/, /Checking the approved plan|Applying/, /Finishing/])(
+    'by kill -9 at %s after approval leads to one approval request, one apply and one receipt',
     async (moment) => {
       const { run, digest } = await ask(me);
       const killed = me.start('approve', digest, '--sim');
-      await killed.says(moment).catch(() => undefined); // a phase too short to be seen has passed: then the command has ended
+      await killed.says(moment).catch(() => undefined); // the command may finish without printing a short phase
       killed.child.kill('SIGKILL');
       await killed.ended;
       clock.expireClaims();
@@ -55,14 +55,14 @@ describe('a process that ends', () => {
     },
   );
 
-  it('by Ctrl-C after the approval says which run stays where it is; approved again, it goes on', async () => {
+  it('by Ctrl-C after approval names the run, which a second approve resumes', async () => {
     const { run, digest } = await ask(me);
     const stopped = me.start('approve', digest, '--sim');
-    await stopped.says(/At its question|Comparing|Applying/).catch(() => undefined); // the command may finish before it prints a phase
+    await stopped.says(/Waiting for approval|Checking|Applying/).catch(() => undefined); // the command may finish before it prints a phase
     stopped.child.kill('SIGINT');
     const { exit, stderr } = await stopped.ended;
     expect([0, 130]).toContain(exit);
-    if (exit === 130) expect(stderr).toContain(`run ${run} stays where it is`);
+    if (exit === 130) expect(stderr).toContain(`Stopped waiting for run ${run}`);
     clock.expireClaims();
     expect(await me.json('approve', digest, '--sim')).toMatchObject({ exit: 0, document: { receipt: { run, status: 'complete' } } });
   });

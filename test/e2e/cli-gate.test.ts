@@ -18,10 +18,10 @@ afterEach(() => {
   if (me !== first?.me) me.remove();
 });
 
-/** The first question of this file, and its folder as it lies on disk: it begins every test that does not ask in another way. */
+/** The first approval request and a copy of its folder, reused by most tests. */
 let first: { readonly asked: Asked; readonly me: Caller; readonly saved: string } | undefined;
 
-/** A plan in a folder of its own, put to people: once, and then the folder as it was left, which a state knows by where it lies. */
+/** Requests approval once. Later calls restore the folder at the same path, because the repository id depends on it. */
 async function asked(): Promise<Asked> {
   if (first) {
     me = first.me;
@@ -36,7 +36,7 @@ async function asked(): Promise<Asked> {
 }
 
 describe('a release to production from a terminal', () => {
-  it('is planned and put to people, with what would be done and what to type; nothing is written (I7)', async () => {
+  it('requests approval, shows the plan and next commands, and writes nothing (I7)', async () => {
     const { run, digest, expiresAt, commands, receipt } = await asked();
     expect(digest).toMatch(/^[0-9a-f]{64}$/);
     expect(Date.parse(expiresAt)).toBeGreaterThan(Date.now());
@@ -62,7 +62,7 @@ describe('a release to production from a terminal', () => {
     expect(await me.json('diff', digest.slice(0, 12), digest, '--sim')).toMatchObject({ exit: 0, document: { same: true, resources: [] } });
   });
 
-  it('is applied once it is approved; the receipt says by whom, and that nobody verified it', async () => {
+  it('is applied after approval, with the unverified approver in the receipt', async () => {
     const { run, digest } = await asked();
     const approved = await me.json('approve', digest.slice(0, 12), '--sim');
     const decision = { verdict: 'approve', person: userInfo().username, standing: 'unverified, self' };
@@ -78,38 +78,38 @@ describe('a release to production from a terminal', () => {
     expect(stored(me)).not.toContain('simulated-payment_dsn');
   });
 
-  it('tells whoever approves twice what came of it, and applies nothing twice', async () => {
+  it('shows the result on a second approve, without applying again', async () => {
     const { run, digest } = await asked();
     await me.run('approve', digest, '--sim');
     const world = cloud(me);
     const again = await me.json('approve', digest, '--sim');
     expect(again).toMatchObject({
       exit: 0,
-      stderr: expect.stringMatching(/You approved plan [0-9a-f]{12} at /),
+      stderr: expect.stringMatching(/You already approved plan [0-9a-f]{12} at /),
       document: { receipt: { run, status: 'complete' } },
     });
     expect(cloud(me)).toBe(world);
     expect((await listedRuns(me)).runs).toHaveLength(1);
   });
 
-  it('waits while production is frozen, and goes on when that is taken back', async () => {
+  it('waits during a freeze and resumes after unfreeze', async () => {
     const { run, digest } = await asked();
     const frozen = await me.json('freeze', 'production', '--until', '2h', '--reason', 'year end', '--sim');
     expect(frozen).toMatchObject({ exit: 0, document: { environment: 'production', frozen: { reason: 'year end', by: userInfo().username } } });
     const approved = await me.json('approve', digest, '--sim');
     expect(approved).toMatchObject({ exit: 2, document: { error: { code: 'FROZEN' }, receipt: { run, status: 'awaiting', frozen: { reason: 'year end' } } } });
     const withdrawn = await me.run('withdraw', digest, '--sim');
-    expect(withdrawn.stdout).toMatch(/^You took back your answer to plan /);
-    expect(withdrawn.stdout).not.toContain('The approval is recorded');
-    expect((await me.run('approve', digest, '--sim')).stdout).toContain('The approval is recorded, and a freeze keeps it from being applied:');
+    expect(withdrawn.stdout).toMatch(/^Withdrew your decision on plan /);
+    expect(withdrawn.stdout).not.toContain('Approved, but blocked');
+    expect((await me.run('approve', digest, '--sim')).stdout).toContain('Approved, but blocked by a freeze:');
     expect(cloud(me)).not.toContain('lockkeeper/production');
     const thawed = await me.json('unfreeze', 'production', '--sim');
-    const told = expect.stringMatching(/Goes on, as it was approved: apply of production, [^:]+: create 4 \(plan [\s\S]*is complete/);
+    const told = expect.stringMatching(/Resuming the approved apply of production, [^:]+: 4 to create \(plan [\s\S]*is now complete/);
     expect(thawed).toMatchObject({ exit: 0, stderr: told, document: { frozen: null, runs: [{ run, outcome: '2 lines applied' }] } });
     expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
   });
 
-  it('asks nobody when there is nothing to do', async () => {
+  it('needs no approval without changes', async () => {
     const { digest } = await asked();
     await me.run('approve', digest, '--sim');
     expect(await me.json(...apply)).toMatchObject({
@@ -118,7 +118,7 @@ describe('a release to production from a terminal', () => {
     });
   });
 
-  it('is rejected: it ends, and nothing was written; the same person cannot approve it any more, and a retry asks anew', async () => {
+  it('ends without writes when rejected, and needs a retry before it can be approved', async () => {
     const { run, digest } = await asked();
     const rejected = await me.json('reject', digest.slice(0, 16), '--sim');
     const receipt = { run, status: 'rejected', decisions: [{ verdict: 'reject', person: userInfo().username }] };
@@ -132,7 +132,7 @@ describe('a release to production from a terminal', () => {
     expect(await me.json('approve', String(again.document['digest']), '--sim')).toMatchObject({ exit: 0, document: { receipt: { status: 'complete' } } });
   });
 
-  it('is cancelled at its question; an answer that nobody gave cannot be taken back, and one that comes later approves nothing', async () => {
+  it('cannot be withdrawn without a decision, or approved after a cancel', async () => {
     const { run, digest } = await asked();
     expect(await me.json('withdraw', digest, '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'NOT_FOUND' } } });
     const cancelled = await me.json('cancel', run.slice(0, 10), '--sim');
@@ -142,7 +142,7 @@ describe('a release to production from a terminal', () => {
     expect(cloud(me)).not.toContain('lockkeeper/production');
   });
 
-  it('stops when the world moved after the approval, shows what is different, and asks again under another digest (I12)', async () => {
+  it('stops if live state changed after approval, shows the difference and requests a new approval (I12)', async () => {
     const first = await asked();
     await me.run('approve', first.digest, '--sim');
     me.plan(planOf('night'));
@@ -171,8 +171,8 @@ describe('a release to production from a terminal', () => {
   });
 });
 
-describe('with secrets of one’s own', () => {
-  it('a plan is asked about, approved, applied and shown without a value of them in output or state folder (I1)', async () => {
+describe('a plan with secrets', () => {
+  it('leaks no value to the output or state folder during approval, apply and show (I1)', async () => {
     const sim = await startSim();
     const canaries = ['canary-dsn-41f0aa2b', 'canary-neon-77be02c1', 'canary-vercel-0d93e6f8'] as const;
     try {
@@ -194,8 +194,8 @@ describe('with secrets of one’s own', () => {
   });
 });
 
-describe('what names a question', () => {
-  it('is at least twelve digits of its digest; what is open is told to whoever names none of it', async () => {
+describe('a plan digest', () => {
+  it('needs at least 12 characters, and an unknown one lists the pending approvals', async () => {
     const { digest } = await asked();
     expect(await me.json('approve', digest.slice(0, 11), '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'USAGE' } } });
     expect(await me.json('approve', 'not-a-digest-at-all', '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'USAGE' } } });
@@ -205,18 +205,18 @@ describe('what names a question', () => {
   });
 });
 
-describe('a person at a terminal', () => {
-  it('sees the plan, the digest, until when, and the two commands to type', async () => {
+describe('the text output', () => {
+  it('shows the plan, digest, expiry and the approve and reject commands', async () => {
     await asked();
     const { stdout } = await me.run('apply', '--sim', '--env', 'production', '--state-dir', '.lockkeeper');
     expect(stdout).toMatch(/^\+ db +neon\.branch {2}create$/m);
-    const [, short, digest] = /^ {2}Plan {5}([0-9a-f]{12})\n {2}Digest {3}([0-9a-f]{64})\n {2}Until {4}\d{4}-\d\d-\d\d \d\d:\d\d UTC$/m.exec(stdout) ?? [];
+    const [, short, digest] = /^ {2}Plan {5}([0-9a-f]{12})\n {2}Digest {3}([0-9a-f]{64})\n {2}Expires {2}\d{4}-\d\d-\d\d \d\d:\d\d UTC$/m.exec(stdout) ?? [];
     expect(digest?.startsWith(short ?? '-')).toBe(true);
     expect(stdout).toContain(`  Approve  lockkeeper approve ${short} --sim\n  Reject   lockkeeper reject ${short} --sim\n`);
-    expect(stdout).toContain('Waits for approval: create 4.');
+    expect(stdout).toContain('Waiting for approval: 4 to create.');
   });
 
-  it('finds the question with its flags in another state folder', async () => {
+  it('repeats --state-dir in suggested commands', async () => {
     me = caller(cli.main);
     me.plan(planOf('live'));
     const { document } = await me.json(...apply, '--state-dir', 'the state');

@@ -1,4 +1,4 @@
-/** The launcher: which Node.js it finds, what it hands on, and when it builds. */
+/** The launcher's choice of Node.js, signal forwarding and rebuilds. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -26,7 +26,7 @@ function at(launcher: string, node?: string): Caller {
   return me;
 }
 
-/** Makes a Node.js say that it is of another version. */
+/** Fakes the Node.js version. */
 const pretend = (version: string): string =>
   `--import=data:text/javascript,${encodeURIComponent(`if(process.argv[1]?.endsWith('lockkeeper.mjs'))Object.defineProperty(process,'versions',{value:{...process.versions,node:'${version}'}})`)}`;
 
@@ -47,18 +47,18 @@ function packagedNode(launcher: string, script: string): void {
   writeFileSync(join(bin, 'node'), `#!/bin/sh\n${answersVersion}${script}\n`, { mode: 0o755 });
 }
 
-/** A Node.js of the host, which may be older than what is needed; this process's own where there is no other. */
+/** The installed Node.js binaries, which may be too old, and this process's own. */
 const hostNodes = [...new Set(['/usr/local/bin/node', '/usr/bin/node', process.execPath].filter((path) => existsSync(path)))];
 
 describe('the launcher', () => {
-  it.each(hostNodes)('runs the command on %s, whatever its version, and passes streams and exit code on', async (node) => {
+  it.each(hostNodes)('runs on %s and forwards streams and the exit code', async (node) => {
     const me = at(cli.launcher, node);
     expect(await me.run('validate')).toMatchObject({ exit: 0, stdout: expect.stringContaining('is valid'), stderr: '' });
     expect(await me.run('aply')).toMatchObject({ exit: 2, stdout: '', stderr: expect.stringContaining('USAGE') });
     expect(await me.json('apply', '--sim')).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete' } } });
   });
 
-  it.each(['18.20.0', '20.20.2', '22.18.0'])('on Node.js %s takes the packaged one, in whichever node_modules above it', async (version) => {
+  it.each(['18.20.0', '20.20.2', '22.18.0'])('on Node.js %s uses the packaged one from any parent node_modules', async (version) => {
     const launcher = alone();
     packagedNode(launcher, 'echo "packaged: $*"');
     const me = at(launcher);
@@ -66,7 +66,7 @@ describe('the launcher', () => {
     expect((await me.run('validate', '--json')).stdout).toMatch(/^packaged: .*\/dist\/cli\/main\.mjs validate --json\n$/);
   });
 
-  it('takes the host’s where the packaged one cannot run there', async () => {
+  it('uses the installed Node.js if the packaged one cannot run', async () => {
     const launcher = alone();
     packagedNode(launcher, 'exit 127');
     const me = at(launcher);
@@ -74,7 +74,7 @@ describe('the launcher', () => {
     expect(await me.run('validate')).toMatchObject({ exit: 0, stdout: expect.stringContaining('is valid') });
   });
 
-  it('without a packaged one says on an old Node.js what to install', async () => {
+  it('asks for an upgrade on an old Node.js without a packaged one', async () => {
     const me = at(alone());
     me.environment['NODE_OPTIONS'] = pretend('20.20.2');
     expect(await me.run('validate')).toMatchObject({
@@ -84,18 +84,18 @@ describe('the launcher', () => {
     });
   });
 
-  it.each(['22.18.0', '24.1.0'])('without a packaged one runs on the host’s Node.js %s', async (version) => {
+  it.each(['22.18.0', '24.1.0'])('runs on the installed Node.js %s without a packaged one', async (version) => {
     const me = at(alone());
     me.environment['NODE_OPTIONS'] = pretend(version);
     expect(await me.run('validate')).toMatchObject({ exit: 0, stdout: expect.stringContaining('is valid') });
   });
 
-  it('hands Ctrl-C on, once for each press, and ends as the command ends', async () => {
+  it('forwards each Ctrl-C once, and exits with the command’s code', async () => {
     const launcher = alone();
     packagedNode(launcher, `exec '${process.execPath}' "$@"`);
     const waitsForTwo = `let presses = 0;
       process.on('SIGINT', () => { console.error('press ' + ++presses); if (presses === 2) process.exit(130); });
-      setInterval(() => {}, 60_000);
+      setInterval(() => {});
       console.error('ready');`;
     writeFileSync(join(dirname(launcher), '../../dist/cli/main.mjs'), waitsForTwo);
     const me = at(launcher);
@@ -116,7 +116,7 @@ describe('the launcher', () => {
 });
 
 describe('a checkout', () => {
-  /** A checkout whose build leaves a command line that says how often it was built. */
+  /** A checkout whose built CLI prints the number of builds. */
   function checkout(): { launcher: string; folder: string } {
     const launcher = alone();
     const folder = join(dirname(launcher), '..', '..');
@@ -131,7 +131,7 @@ describe('a checkout', () => {
     return { launcher, folder };
   }
 
-  it('is built at first, and again when a source is changed or gone or dependencies are reinstalled, and not otherwise', async () => {
+  it('is rebuilt only when sources or dependencies change', async () => {
     const { launcher, folder } = checkout();
     const me = at(launcher);
     const built = async () => (await me.run('validate')).stdout.trim();
@@ -145,7 +145,7 @@ describe('a checkout', () => {
     expect([await built(), await built()]).toEqual(['4', '4']);
   });
 
-  it('that cannot be built runs nothing', async () => {
+  it('runs nothing if the build fails', async () => {
     const { launcher, folder } = checkout();
     writeFileSync(join(folder, 'infra/build.ts'), "console.error('broken'); process.exit(7);");
     expect(await at(launcher).run('validate')).toMatchObject({ exit: 1, stdout: '', stderr: expect.stringContaining('broken') });

@@ -10,13 +10,13 @@ import type { Timing } from '../../infra/timing.ts';
 const root = join(import.meta.dirname, '..', '..');
 
 export interface CliPackage {
-  /** What npm puts on the path; runs on any Node.js. */
+  /** The `lockkeeper` executable. */
   readonly launcher: string;
   /** The bundled command line. */
   readonly main: string;
 }
 
-/** The command line of this tree, packed with a template of these times: once a test run, for every file that asks. Nobody changes it. */
+/** Packs the CLI with these timings. Built once per test run and shared, so tests must not modify it. */
 export async function packCli(timing: Timing): Promise<CliPackage> {
   const bundled = await builtOnce('bundle', (folder) => bundleCli(root, folder, 'silent'));
   const name = createHash('sha256').update(JSON.stringify(timing)).digest('hex').slice(0, 12);
@@ -30,7 +30,7 @@ export async function packCli(timing: Timing): Promise<CliPackage> {
   return { launcher: join(folder, 'functions', 'cli', 'lockkeeper.mjs'), main: join(folder, 'dist', 'cli', 'main.mjs') };
 }
 
-/** The folder of this name, made whole beside it and then put in place: of two that make it at once the first one's stays. */
+/** Builds a folder atomically. If two processes race, the first result is kept. */
 async function builtOnce(name: string, make: (folder: string) => Promise<unknown>): Promise<string> {
   const folder = join(inject('built'), name);
   if (existsSync(folder)) return folder;

@@ -21,7 +21,7 @@ function atHome(text = plan): Caller {
   return me;
 }
 
-/** What lies in the fake cloud of the folder. */
+/** The simulator's stored state. */
 const cloud = (): string => readFileSync(join(me.folder, '.lockkeeper/sim/cloud.json'), 'utf8');
 
 /** Every file below a folder, as one text. */
@@ -33,7 +33,7 @@ function everything(folder: string): string {
 }
 
 describe('a callback on localhost, from a repository without a remote', () => {
-  it('is applied and shown as it was written: nothing the embedded stack calls its own is taken for a secret', async () => {
+  it('is applied and shown unmasked: the emulator’s own settings are not treated as secrets', async () => {
     const url = 'http://localhost:3000/callback';
     const { exit, stdout, document } = await atHome(`version: 1\nchanges: [{ id: callback, adapter: clerk, op: redirect_allow, url: "${url}" }]\n`).json(
       'apply',
@@ -46,21 +46,21 @@ describe('a callback on localhost, from a repository without a remote', () => {
 });
 
 describe('validate', () => {
-  it('says of a good plan how many lines run where, and leaves nothing behind', async () => {
+  it('counts the lines per environment and creates no files', async () => {
     const { exit, stdout } = await atHome().run('validate');
     expect({ exit, stdout }).toEqual({ exit: 0, stdout: '= release.plan.yaml is valid: preview (3 lines), production (1 line).\n' });
     expect(existsSync(join(me.folder, '.lockkeeper'))).toBe(false);
   });
 
-  it('prints every mistake with file, line, column, code and remedy, and exits with 2', async () => {
+  it('prints every error with file, line, column, code and hint, and exits with 2', async () => {
     const { exit, stdout } = await atHome(plan.replace('op: branch', 'op: brnch').replace('db.connection_string', 'dp.connection_string')).run('validate');
     expect(exit).toBe(2);
     expect(stdout).toMatch(/^release\.plan\.yaml:8:9 OP_UNKNOWN .*`neon\.brnch`.*\n {4}\S/m);
     expect(stdout).toMatch(/^release\.plan\.yaml:14:\d+ REF_UNKNOWN /m);
-    expect(stdout).toMatch(/^2 mistakes in release\.plan\.yaml\.$/m);
+    expect(stdout).toMatch(/^2 errors in release\.plan\.yaml\.$/m);
   });
 
-  it('answers a program with all of it', async () => {
+  it('lists every error with --json', async () => {
     const { exit, document } = await atHome(plan.replace('op: branch', 'op: brnch')).json('validate');
     expect(exit).toBe(2);
     expect(document).toMatchObject({
@@ -71,9 +71,9 @@ describe('validate', () => {
     });
   });
 
-  it('says that there is no plan', async () => {
+  it('reports a missing plan file', async () => {
     const { exit, stderr } = await atHome().run('validate', '--plan', 'nothing.yaml');
-    expect({ exit, stderr }).toMatchObject({ exit: 2, stderr: expect.stringMatching(/^error PLAN_MISSING There is no nothing\.yaml\.\n {4}\S/) });
+    expect({ exit, stderr }).toMatchObject({ exit: 2, stderr: expect.stringMatching(/^error PLAN_MISSING Plan file nothing\.yaml was not found\.\n {4}\S/) });
   });
 });
 
@@ -110,10 +110,10 @@ describe('a release on the fake cloud', () => {
     expect(everything(join(me.folder, '.lockkeeper'))).not.toContain(canary);
   });
 
-  it('says of a plan for production that apply will ask', async () => {
+  it('warns that a production apply will require approval', async () => {
     atHome();
     expect(await me.json('plan', '--sim', '--env', 'production')).toMatchObject({ exit: 0, document: { ok: true, requiresApproval: true } });
-    expect((await me.run('plan', '--sim', '--env', 'production')).stdout).toContain('apply plans it anew, and asks for an approval');
+    expect((await me.run('plan', '--sim', '--env', 'production')).stdout).toContain('Apply will plan again and request approval');
   });
 
   it('needs no git repository when branch and commit are given', async () => {
@@ -121,13 +121,13 @@ describe('a release on the fake cloud', () => {
     rmSync(join(me.folder, '.git'), { recursive: true });
     expect(await me.json('plan', '--sim')).toMatchObject({ exit: 2, document: { ok: false, command: 'plan', error: { code: 'CTX_NULL' } } });
     expect(await me.json('runs', '--sim')).toMatchObject({ exit: 0, document: { ok: true, runs: [], questions: [] } });
-    expect((await me.run('destroy', '--sim')).stderr).toContain('It is not known which scope is meant');
+    expect((await me.run('destroy', '--sim')).stderr).toContain('Cannot determine the scope');
     expect(await me.json('plan', '--sim', '--branch', 'x', '--sha', 'a'.repeat(40))).toMatchObject({ exit: 0, document: { ok: true, scope: 'branch-x' } });
   });
 });
 
-describe('what is typed wrong', () => {
-  it('is USAGE with the nearest command or flag, exit 2, and nothing is started', async () => {
+describe('invalid arguments', () => {
+  it('give USAGE, a suggestion and exit code 2, and start nothing', async () => {
     atHome();
     expect(await me.run('aply')).toMatchObject({
       exit: 2,
@@ -143,7 +143,7 @@ describe('what is typed wrong', () => {
     });
   });
 
-  it('is helped with: every command explains itself', async () => {
+  it('can be looked up in each command’s --help', async () => {
     atHome();
     expect(await me.run('--version')).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
     for (const command of ['validate', 'plan', 'apply', 'destroy', 'show', 'receipt', 'runs', 'log']) {

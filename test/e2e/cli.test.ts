@@ -7,7 +7,7 @@ import { plan } from './cli-plan.ts';
 import { cloud } from './production.ts';
 
 describe('a release on the fake cloud', () => {
-  it('is planned, applied, left alone when nothing changed, shown, proven and removed', async () => {
+  it('is planned, applied, reapplied without changes, shown, verified and destroyed', async () => {
     const me = caller((await packCli(localTiming)).main);
     onTestFinished(me.remove);
     me.plan(plan);

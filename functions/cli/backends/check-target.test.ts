@@ -18,8 +18,8 @@ const invocation = (...argv: string[]): Invocation => (parseCommandLine(argv, '0
 const where = (...argv: string[]) =>
   judgeWhere(invocation(...argv), clone.folder, (commandTable[argv[0] as CommandName] as CommandSpec).access === 'read' ? 'read' : 'write');
 
-describe('a repository that names a stack', () => {
-  it.each(['plan', 'apply', 'destroy'])('%s is refused without --stack, with what to type', async (command) => {
+describe('a repository assigned to an installation', () => {
+  it.each(['plan', 'apply', 'destroy'])('refuses %s without --stack and suggests the flag', async (command) => {
     const refused = where(command);
     await expect(refused).rejects.toMatchObject({
       code: 'STACK_EXISTS',
@@ -27,23 +27,23 @@ describe('a repository that names a stack', () => {
     });
   });
 
-  it.each([['validate'], ['show'], ['runs'], ['receipt'], ['log', 'abc']])('%s is free: it writes nothing', async (...argv) => {
+  it.each([['validate'], ['show'], ['runs'], ['receipt'], ['log', 'abc']])('allows the read-only command %s', async (...argv) => {
     expect(await where(...argv)).toBeUndefined();
   });
 
-  it('lets --sim, whose world is nobody’s', async () => {
+  it('allows --sim', async () => {
     expect(await where('apply', '--sim')).toBeUndefined();
   });
 
-  it('gives way to --local, which is told', async () => {
+  it('allows --local and reports the bypass', async () => {
     expect(await where('apply', '--local')).toBe('Releases');
   });
 
-  it('is asked by --stack', async () => {
+  it('allows --stack', async () => {
     expect(await where('apply', '--stack', 'Releases')).toBeUndefined();
   });
 
-  it('names it in the working tree, in the commit, or on the default branch: one of them is enough [SEC-95]', async () => {
+  it('is detected from the working tree, HEAD or the default branch [SEC-95]', async () => {
     clone.write({ 'lockkeeper.yaml': 'version: 1\n' });
     await expect(where('apply')).rejects.toMatchObject({ code: 'STACK_EXISTS' });
     clone.commit({});
@@ -54,24 +54,21 @@ describe('a repository that names a stack', () => {
     await expect(where('apply')).rejects.toMatchObject({ code: 'STACK_EXISTS' });
   });
 
-  it('is understood with a mistake elsewhere in the file', async () => {
+  it('is detected even if the policy is invalid', async () => {
     clone.write({ 'lockkeeper.yaml': 'version: 1\nstack: Other\nenvironmnts: {}\n' });
     await expect(where('apply')).rejects.toMatchObject({ problem: { details: { stack: 'Other' } } });
   });
 
-  it('is not another stack', () => {
+  it('refuses another installation', () => {
     expect(stackExists('Releases', 'Other')).toMatchObject({ code: 'STACK_EXISTS', problem: { hint: 'Use --stack Releases.' } });
   });
 });
 
 describe('--stack', () => {
-  it.each([['--sim'], ['--local'], ['--state-dir', 'elsewhere'], ['--concurrency', '3']])(
-    'is refused beside %s, which is about this machine',
-    async (...flags) => {
-      await expect(where('apply', '--stack', 'Releases', ...flags)).rejects.toMatchObject({
-        code: 'USAGE',
-        message: expect.stringContaining(String(flags[0])),
-      });
-    },
-  );
+  it.each([['--sim'], ['--local'], ['--state-dir', 'elsewhere'], ['--concurrency', '3']])('cannot be combined with %s', async (...flags) => {
+    await expect(where('apply', '--stack', 'Releases', ...flags)).rejects.toMatchObject({
+      code: 'USAGE',
+      message: expect.stringContaining(String(flags[0])),
+    });
+  });
 });

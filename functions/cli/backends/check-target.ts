@@ -3,10 +3,9 @@ import { namedStack, stackExists } from '../checkout/configured-installation.ts'
 import type { Target } from '../model/input.ts';
 
 /**
- * Where a command may be at work. With `--stack` nothing of this machine is used; without it, a repository that names a stack is left
- * to that stack, unless `--local` says otherwise. The fake cloud is nobody's world: `--sim` may always.
- *
- * @returns the stack that is bypassed by `--local`, for the receipt. @throws LockkeeperError USAGE, STACK_EXISTS.
+ * Refuses a local write to a repository that an installation manages, unless `--local` or `--sim` is set.
+ * @returns the installation that `--local` bypasses.
+ * @throws LockkeeperError USAGE, STACK_EXISTS
  */
 export async function judgeWhere(target: Target, cwd: string, access: 'read' | 'write'): Promise<string | undefined> {
   const { stack, local, sim } = target;
@@ -17,7 +16,6 @@ export async function judgeWhere(target: Target, cwd: string, access: 'read' | '
   return named;
 }
 
-/** What a command through a stack cannot be told: all of it is about the stack of this machine. */
 function judgeFlags({ sim, local, stateDir, concurrency }: Target): void {
   const [flag] = [
     ...(sim ? ['--sim'] : []),
@@ -26,6 +24,6 @@ function judgeFlags({ sim, local, stateDir, concurrency }: Target): void {
     ...(concurrency === undefined ? [] : ['--concurrency']),
   ];
   if (flag === undefined) return;
-  const message = `${flag} is about the stack of this machine, --stack about a deployed one.`;
-  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Leave one of the two out.' });
+  const message = `${flag} applies to local runs and cannot be combined with --stack.`;
+  throw new LockkeeperError({ code: 'USAGE', message, hint: 'Remove one of the two flags.' });
 }

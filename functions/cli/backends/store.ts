@@ -4,7 +4,7 @@ import { createBasePorts } from '../../runtime/ports.ts';
 import { requireVariable } from '../../runtime/variable.ts';
 import type { Store } from '../model/session.ts';
 
-/** `environment`: the controller's variables, from the stack of this process or of the one that holds the folder. */
+/** Creates the ports for the table, bucket and queue that the controller's environment variables name. */
 export function storeOf(environment: Environment): Store {
   const ports = createBasePorts(environment);
   const bucket = requireVariable(environment, 'BUCKET_NAME');

@@ -12,7 +12,7 @@ const absorbed = [{ label: 'branch feat', path: 'parent', from: 'main', to: 'rel
 const clones: Clone[] = [];
 const path = process.env['PATH'];
 
-/** What is called `gh` on this machine from now on: it writes down what it is asked, and answers. */
+/** Installs a fake `gh` that records its arguments and runs `script`. */
 function haveGh(made: Clone, script: string): string {
   const bin = join(made.folder, '..', 'bin');
   mkdirSync(bin, { recursive: true });
@@ -38,7 +38,7 @@ afterEach(() => {
   for (const one of clones.splice(0)) one.remove();
 });
 
-test('what was absorbed is one commit of the person’s own, on a branch of the line’s; checkout and index stay', async () => {
+test('pushes one commit as the user, leaving the working tree and index untouched', async () => {
   const made = clone();
   const pushed = await absorb(made, 'parent: release\n');
   expect(pushed).toEqual({
@@ -50,12 +50,12 @@ test('what was absorbed is one commit of the person’s own, on a branch of the 
   made.git('fetch', '--quiet', 'origin');
   expect(made.git('show', 'origin/lockkeeper/absorb-db-1-0f5cc9:release.plan.yaml')).toBe('parent: release');
   expect(made.git('diff', '--name-only', 'HEAD', 'origin/lockkeeper/absorb-db-1-0f5cc9')).toBe('release.plan.yaml');
-  expect(made.git('log', '-1', '--format=%an|%s', 'origin/lockkeeper/absorb-db-1-0f5cc9')).toBe('Kim|Make what is live the plan in line db/1');
+  expect(made.git('log', '-1', '--format=%an|%s', 'origin/lockkeeper/absorb-db-1-0f5cc9')).toBe('Kim|Absorb live changes into line db/1');
   expect(made.git('status', '--porcelain')).toBe('');
   expect(readFileSync(join(made.folder, 'release.plan.yaml'), 'utf8')).toBe('parent: main\n');
 });
 
-test('absorbed once more, the same branch says what is live now', async () => {
+test('updates the same branch on a second absorb', async () => {
   const made = clone();
   await absorb(made, 'parent: release\n');
   await absorb(made, 'parent: hotfix\n');
@@ -64,24 +64,24 @@ test('absorbed once more, the same branch says what is live now', async () => {
   expect(made.git('rev-list', '--count', 'main..origin/lockkeeper/absorb-db-1-0f5cc9')).toBe('1');
 });
 
-test('a remote that takes no push changes nothing, and git says why', async () => {
+test('reports git’s error if the push is refused', async () => {
   const made = clone();
   made.git('remote', 'set-url', '--push', 'origin', '/nowhere/acme/storefront.git');
   await expect(absorb(made, 'parent: release\n')).rejects.toMatchObject({ code: 'GIT_FAILED' });
 });
 
-test('its pull request is opened as the person, where `gh` is signed in; of a branch that has one already, it is that one', async () => {
+test('opens a pull request with `gh`, or finds the existing one', async () => {
   const made = clone();
   const asked = haveGh(made, 'echo https://github.com/acme/storefront/pull/7');
   expect(await absorb(made, 'parent: release\n')).toMatchObject({ url: 'https://github.com/acme/storefront/pull/7', opened: true });
   expect(readFileSync(asked, 'utf8')).toContain(
-    'pr create --repo acme/storefront --head lockkeeper/absorb-db-1-0f5cc9 --title Make what is live the plan in line db/1',
+    'pr create --repo acme/storefront --head lockkeeper/absorb-db-1-0f5cc9 --title Absorb live changes into line db/1',
   );
   haveGh(made, '[ "$2" = view ] && echo https://github.com/acme/storefront/pull/7');
   expect(await absorb(made, 'parent: hotfix\n')).toMatchObject({ url: 'https://github.com/acme/storefront/pull/7', opened: true });
 });
 
-test('a branch that a person has put a commit on is not written over', async () => {
+test('does not overwrite a branch with a user’s commit', async () => {
   const made = clone();
   await absorb(made, 'parent: release\n');
   made.git('fetch', '--quiet', 'origin');
@@ -89,13 +89,13 @@ test('a branch that a person has put a commit on is not written over', async () 
   made.commit({ 'other.txt': 'theirs' });
   made.git('push', '--quiet', 'origin', 'HEAD:refs/heads/lockkeeper/absorb-db-1-0f5cc9');
   made.git('checkout', '--quiet', 'main');
-  await expect(absorb(made, 'parent: hotfix\n')).rejects.toMatchObject({ code: 'USAGE', message: expect.stringContaining('not absorb’s') });
+  await expect(absorb(made, 'parent: hotfix\n')).rejects.toMatchObject({ code: 'USAGE', message: expect.stringContaining('that absorb did not create') });
   made.git('fetch', '--quiet', 'origin');
   expect(made.git('show', 'origin/lockkeeper/absorb-db-1-0f5cc9:other.txt')).toBe('theirs');
 });
 
 test.each([
-  ['a commit with absorb’s own words', (made: Clone) => made.git('commit', '--quiet', '--allow-empty', '--message', 'Make what is live the plan in line db/1')],
+  ['a commit with absorb’s message', (made: Clone) => made.git('commit', '--quiet', '--allow-empty', '--message', 'Absorb live changes into line db/1')],
   [
     'its commit amended, words and all',
     (made: Clone) => {
@@ -105,10 +105,10 @@ test.each([
   ],
   [
     'its commit with another message',
-    (made: Clone) => made.git('commit', '--quiet', '--amend', '--message', 'Make what is live the plan, as agreed with Robin'),
+    (made: Clone) => made.git('commit', '--quiet', '--amend', '--message', 'Absorb live changes, as agreed with Robin'),
   ],
   ['absorb’s commit somewhere else', (made: Clone) => made.git('rebase', '--quiet', 'elsewhere')],
-])('a branch on which a reviewer has put %s is not written over', async (_, review) => {
+])('does not overwrite a branch with %s from a reviewer', async (_, review) => {
   const made = clone();
   await absorb(made, 'parent: release\n');
   made.git('checkout', '--quiet', '-b', 'elsewhere');
@@ -121,7 +121,7 @@ test.each([
   made.git('checkout', '--quiet', '--force', 'main');
   await expect(absorb(made, 'parent: hotfix\n')).rejects.toMatchObject({
     code: 'USAGE',
-    problem: { hint: 'Merge or close its pull request and delete the branch; then absorb again.' },
+    problem: { hint: 'Merge or close its pull request, delete the branch, and run the command again.' },
   });
   expect(made.git('ls-remote', 'origin', 'refs/heads/lockkeeper/absorb-db-1-0f5cc9')).toContain(theirs);
 });

@@ -10,10 +10,9 @@ import { openPullRequest } from './open-pull-request.ts';
 import { pathInRepository } from './pushed.ts';
 import { type Remote, remoteOf, remoteTip } from './remote.ts';
 
-/** A plan file as it is to be, and what for. */
 export interface ToCommit {
   readonly line: string;
-  /** Relative to the folder of the caller. */
+  /** Relative to the working directory. */
   readonly path: string;
   readonly body: Buffer;
   readonly absorbed: readonly AbsorbedValue[];
@@ -23,26 +22,25 @@ export interface PushedBranch {
   readonly branch: string;
   /** The remote's name in git. */
   readonly remote: string;
-  /** Its pull request; or, where there is none yet, the page on which a browser opens it. */
+  /** The pull request's URL or, if none was opened, the page for creating one. */
   readonly url: string;
   readonly opened: boolean;
 }
 
-const titleOf = ({ line }: ToCommit): string => `Make what is live the plan in line ${line}`;
+const titleOf = ({ line }: ToCommit): string => `Absorb live changes into line ${line}`;
 const bodyOf = ({ absorbed }: ToCommit): string => absorbed.map(({ label, path }) => `- ${path} of ${label}`).join('\n');
 
-/** One branch a line: absorbed once more, it is the same branch. An id that no branch can be called by has a digest behind it. */
+/** Each line has one branch. An id with unsafe characters gets a hash suffix to stay unique. */
 function branchOf(line: string): string {
   const safe = line.replace(/[^A-Za-z0-9_-]/g, '-');
   return `lockkeeper/absorb-${safe === line ? safe : `${safe}-${createHash('sha256').update(line).digest('hex').slice(0, 6)}`}`;
 }
 
 /**
- * Commits a plan file on top of the commit at hand, as whoever git says the person is, and pushes it to the line's own branch: with the
- * person's own credentials, so that the commit is theirs and nobody approves what they wrote themselves. Neither the checkout nor its index is
- * touched. A branch whose newest commit is not, to the letter, one that absorb made is not written over.
- *
- * @throws LockkeeperError GIT_FAILED, CODE_HOST, CTX_NULL, USAGE.
+ * Commits the plan file on top of HEAD and pushes it to the line's branch, without touching the working tree or index. Uses the user's git
+ * identity and credentials, so that the self-approval rule applies to the commit. Overwrites only a branch whose tip is an unedited absorb
+ * commit.
+ * @throws LockkeeperError GIT_FAILED, CODE_HOST, CTX_NULL, USAGE
  */
 export async function onBranchOfItsOwn(change: ToCommit, { cwd, reporter }: Pick<Surroundings, 'cwd' | 'reporter'>): Promise<PushedBranch> {
   const remote = await remoteOf(cwd);
@@ -59,7 +57,6 @@ export async function onBranchOfItsOwn(change: ToCommit, { cwd, reporter }: Pick
   return { branch, remote: remote.remote, url: opened ?? `https://github.com/${owner}/${name}/pull/new/${branch}`, opened: opened !== undefined };
 }
 
-/** A branch that people have worked on since is theirs. @throws LockkeeperError USAGE. */
 async function judgeBranch({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
   await said(git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, `refs/heads/${branch}`));
   const [tree = '', parents = '', message = ''] = (await said(git(root, 'log', '-1', '--format=%T%x00%P%x00%B', tip))).split('\0');
@@ -67,13 +64,13 @@ async function judgeBranch({ root, remote }: Remote, branch: string, tip: string
   throw notOurs(remote, branch);
 }
 
-/** A commit that absorb made and nobody has touched since: amended, rebased, merged into or made by hand with the same words, it is another one. */
+/** Amending, rebasing, merging or copying the message all invalidate the checksum. */
 function isOurs(tree: string, parents: string, message: string): boolean {
   const [words = '', sealed] = message.trim().split(`\n\n${trailer}: `);
   return sealed === sealOf(tree, parents, words);
 }
 
-/** Of what a commit is of absorb: its files, what they stand on, and what is said of them. */
+/** This commit trailer holds a checksum of the tree, parent and message. */
 const trailer = 'Lockkeeper-Absorbed';
 const sealOf = (tree: string, parent: string, words: string): string =>
   createHash('sha256')
@@ -81,8 +78,8 @@ const sealOf = (tree: string, parent: string, words: string): string =>
     .digest('hex');
 
 function notOurs(remote: string, branch: string): LockkeeperError {
-  const message = `Branch ${branch} at ${remote} has a commit that is not absorb’s: it is not written over.`;
-  return new LockkeeperError({ code: 'USAGE', message, hint: 'Merge or close its pull request and delete the branch; then absorb again.' });
+  const message = `Refusing to overwrite branch ${branch} on ${remote}: it has a commit that absorb did not create.`;
+  return new LockkeeperError({ code: 'USAGE', message, hint: 'Merge or close its pull request, delete the branch, and run the command again.' });
 }
 
 async function commitOf({ root }: Remote, path: string, change: ToCommit): Promise<string> {
@@ -108,7 +105,7 @@ async function said(answer: ReturnType<typeof git>): Promise<string> {
   if (given.ok) return given.text.trim();
   throw new LockkeeperError({
     code: 'GIT_FAILED',
-    message: `git says: ${given.said}`,
-    hint: 'Nothing at the provider was changed. See to it, and type the command again.',
+    message: `git failed: ${given.said}`,
+    hint: 'No resources were changed. Fix the git error and run the command again.',
   });
 }

@@ -32,12 +32,12 @@ it.each([
   ['no file', undefined],
   ['nonsense', '{'],
   ['null', 'null'],
-])('on GitHub makes do with the variables when the event is %s', (_, text) => {
+])('on GitHub falls back to the variables when the event is %s', (_, text) => {
   const path = text === undefined ? '/nowhere/event.json' : eventFile(text);
   expect(ciFacts({ ...github, GITHUB_EVENT_PATH: path })).toEqual({ branch: 'feat/x', sha: 'merge', pullRequest: 7 });
 });
 
-it('on GitHub says of a push that there is no pull request', () => {
+it('on GitHub reports no pull request for a push', () => {
   const push = { GITHUB_ACTIONS: 'true', GITHUB_SHA: 'a', GITHUB_REF: 'refs/heads/main', GITHUB_REF_NAME: 'main', GITHUB_HEAD_REF: '' };
   expect(ciFacts(push)).toEqual({ branch: 'main', sha: 'a', pullRequest: null });
 });
@@ -57,7 +57,7 @@ it('reads GitLab, CircleCI and Bitbucket', () => {
   expect(ciFacts(bitbucket)).toEqual({ branch: 'x', sha: 's', pullRequest: 5 });
 });
 
-it('says nothing outside of a CI host, whatever is set', () => {
+it('returns nothing outside CI', () => {
   expect(ciFacts({ GITHUB_SHA: 'a', CI_COMMIT_SHA: 'b', CIRCLE_SHA1: 'c' })).toEqual({});
 });
 
@@ -69,6 +69,6 @@ it.each([
   ['1e3', undefined],
   ['', undefined],
   [undefined, undefined],
-])('takes %j for the pull request %j', (text, number) => {
+])('parses %j as pull request %j', (text, number) => {
   expect(numberIn(text)).toBe(number);
 });

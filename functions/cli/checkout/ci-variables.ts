@@ -4,7 +4,7 @@ import { normalised, pullRequestIn } from './ref-forms.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What the CI host's variables say; nothing outside of one. The first host that is recognised answers. */
+/** Reads the branch, commit and pull request from the first CI system that is detected. */
 export function ciFacts(environment: Environment): Facts {
   if (environment['GITHUB_ACTIONS'] === 'true') return githubFacts(environment);
   if (environment['GITLAB_CI'] === 'true') return gitlabFacts(environment);
@@ -14,7 +14,7 @@ export function ciFacts(environment: Environment): Facts {
 }
 
 /**
- * On `pull_request` GITHUB_SHA is a merge commit that nobody pushed and nothing is deployed of: the head is in the event.
+ * On `pull_request`, GITHUB_SHA is a synthetic merge commit with no deployment, so the head commit is read from the event.
  * docs.github.com/actions/reference/workflows-and-actions/events-that-trigger-workflows#pull_request
  */
 function githubFacts(environment: Environment): Facts {
@@ -54,7 +54,7 @@ function bitbucketFacts(environment: Environment): Facts {
   });
 }
 
-/** Hosts by the variable that identifies them. Of several variables the first that is set counts. */
+/** CI systems, keyed by the variable that identifies them. In each list, the first variable that is set wins. */
 const otherHosts: Readonly<Record<string, Readonly<Record<'branch' | 'pullRequest', readonly string[]>>>> = {
   TF_BUILD: {
     branch: ['SYSTEM_PULLREQUEST_SOURCEBRANCH', 'BUILD_SOURCEBRANCH'],
@@ -84,7 +84,7 @@ interface GithubEvent {
   readonly repository?: { readonly default_branch?: string };
 }
 
-/** The payload of the event that started the workflow. Without one the variables have to do. */
+/** Reads the workflow's event payload. Returns an empty object if it is missing or invalid. */
 function githubEvent(path: string | undefined): GithubEvent {
   if (!path) return {};
   try {
@@ -94,5 +94,4 @@ function githubEvent(path: string | undefined): GithubEvent {
   }
 }
 
-/** A pull request's number; undefined for text that is none. */
 export const numberIn = (text: string | undefined): number | undefined => (text !== undefined && /^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined);

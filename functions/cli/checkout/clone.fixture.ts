@@ -10,7 +10,7 @@ export interface Clone {
   git(...args: string[]): string;
   /** Writes files, without committing them. */
   write(files: Readonly<Record<string, string>>): void;
-  /** Commits files on the branch at hand; the commit's id. */
+  /** Commits files on the current branch and returns the SHA. */
   commit(files: Readonly<Record<string, string>>): string;
   remove(): void;
 }

@@ -6,8 +6,8 @@ import { readPolicy } from '../../../shared/policy/read.ts';
 import { git } from './git.ts';
 
 /**
- * The deployed stack that a repository names, as far as a checkout knows: in the working tree, in the commit it is at, or on the remote's
- * default branch as last fetched. One of them is enough: two ledgers for one world would break every promise.
+ * Returns the `stack` set in lockkeeper.yaml in the working tree, at HEAD, or on the last fetched default branch. Any of them counts, because
+ * two ledgers must never manage the same resources.
  */
 export async function namedStack(folder: string): Promise<string | undefined> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
@@ -29,19 +29,18 @@ async function at(root: string, commit: string): Promise<string | undefined> {
   return shown.ok ? shown.text : undefined;
 }
 
-/** A file with a mistake somewhere still says which stack it means. */
+/** Finds `stack` even if the rest of the policy is invalid. */
 function stackIn(text: string): string | undefined {
   const { policy } = readPolicy(text, policyPath);
   return policy ? policy.stack : /^stack:\s*["']?([A-Za-z][A-Za-z0-9-]*)/m.exec(text)?.[1];
 }
 
-/** A command that would keep a ledger of its own beside that of the stack the repository names, or in another stack. */
 export function stackExists(named: string, wanted: string | undefined): LockkeeperError {
   if (wanted !== undefined) {
-    const message = `lockkeeper.yaml names the stack ${named}, not ${wanted}.`;
+    const message = `lockkeeper.yaml assigns this repository to installation ${named}, not ${wanted}.`;
     return new LockkeeperError({ code: 'STACK_EXISTS', message, hint: `Use --stack ${named}.`, details: { stack: named } });
   }
-  const message = `The releases of this repository are run by the stack ${named}: lockkeeper.yaml says so.`;
-  const hint = `Add \`--stack ${named}\`. \`--local\` runs it on this machine all the same, and the receipt says so.`;
+  const message = `lockkeeper.yaml assigns this repository to installation ${named}.`;
+  const hint = `Add \`--stack ${named}\`. To run on this machine anyway, add \`--local\`; the receipt records the bypass.`;
   return new LockkeeperError({ code: 'STACK_EXISTS', message, hint, details: { stack: named } });
 }

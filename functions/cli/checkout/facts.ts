@@ -1,4 +1,4 @@
-/** What one source knows of the release. `pullRequest: null` says that there is none; an absent field says nothing. */
+/** Release details from one source. `pullRequest: null` means there is no pull request; a missing field means unknown. */
 export interface Facts {
   readonly environment?: string;
   readonly branch?: string;
@@ -7,11 +7,11 @@ export interface Facts {
   readonly defaultBranch?: string;
 }
 
-/** Field by field the first source that says something. */
+/** For each field, the first source with a value wins. */
 export function firstOf(...sources: readonly Facts[]): Facts {
   return Object.assign({}, ...[...sources].reverse().map(said)) as Facts;
 }
 
-/** The facts without fields that are undefined or empty: a variable that is set to nothing says nothing. */
+/** An empty environment variable counts as unset. */
 export const said = (facts: { readonly [K in keyof Facts]: Facts[K] | undefined }): Facts =>
   Object.fromEntries(Object.entries(facts).filter(([, value]) => value !== undefined && value !== ''));

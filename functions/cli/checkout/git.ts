@@ -4,19 +4,19 @@ import { withoutCredentials } from '../../../shared/redact/credentials.ts';
 
 const run = promisify(execFile);
 
-/** A remote may ask for these, through a helper of git's; a proxy's address may hold a password. */
+/** Credentials that git may need for its credential helpers, SSH or a proxy. */
 const remotes = /^(GH_TOKEN|GITHUB_TOKEN|GIT_\w+|SSH_\w+|(https?|all)_proxy)$/i;
 
-/** Answers of git are small, but for a file's text; talking to a remote takes its time. */
+/** Sized for reading whole files and for slow remotes. */
 const settings = { timeout: 60_000, encoding: 'utf8', maxBuffer: 8 * 1024 * 1024 } as const;
 
-/** `status` is git's; `said` the first line of what it wrote on stderr. Null: it was not there, or did not end by itself. */
+/** `status` is null if git is missing or was killed. `stderr` holds only the first line. */
 export type GitAnswer = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly status: number | null; readonly said: string };
 
-/** Runs git in a folder, without ever asking a person for a password. */
+/** Runs git in a folder, with password prompts disabled. */
 export const git = (folder: string, ...args: string[]): Promise<GitAnswer> => gitWith({})(folder, ...args);
 
-/** The same, with variables of git's own beside the environment's. */
+/** Like `git`, with extra environment variables. */
 export const gitWith =
   (variables: Readonly<Record<`GIT_${string}`, string>>) =>
   async (folder: string, ...args: string[]): Promise<GitAnswer> => {

@@ -5,16 +5,14 @@ import { type Facts, said } from './facts.ts';
 
 const run = promisify(execFile);
 
-/** The git repository around a folder. */
 export interface LocalGit {
-  /** Its top folder, as git names it. */
   readonly root: string;
   readonly facts: Facts;
-  /** URL of `origin`, or of the only other remote there is. */
+  /** URL of `origin`, or of the only remote. */
   readonly remote?: string;
 }
 
-/** Runs git; undefined where git is missing or says no. */
+/** Returns undefined if git is missing, fails or prints nothing. */
 async function git(folder: string, ...args: string[]): Promise<string | undefined> {
   try {
     return (await run('git', ['-C', folder, ...args], { timeout: 10_000, encoding: 'utf8', env: withoutCredentials(process.env) })).stdout.trim() || undefined;
@@ -23,7 +21,7 @@ async function git(folder: string, ...args: string[]): Promise<string | undefine
   }
 }
 
-/** Undefined: the folder lies in no repository. */
+/** Returns undefined outside a git repository. */
 export async function localGit(folder: string): Promise<LocalGit | undefined> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   if (root === undefined) return undefined;
@@ -36,13 +34,13 @@ export async function localGit(folder: string): Promise<LocalGit | undefined> {
   return { root, facts: said({ branch, sha, defaultBranch }), ...(remote === undefined ? {} : { remote }) };
 }
 
-/** The full id of a commit that was named in short; undefined when the repository does not know it. */
+/** Expands an abbreviated SHA. Returns undefined for an unknown commit. */
 export const fullSha = (folder: string, sha: string): Promise<string | undefined> => git(folder, 'rev-parse', '--verify', '--quiet', `${sha}^{commit}`);
 
-/** What a commit holds of a file, without the blank around it; undefined where it has none. @param path from `folder` on. */
+/** Returns a file's trimmed content at a commit, if it exists. `path` is relative to `folder`. */
 export const committedFile = (folder: string, sha: string, path: string): Promise<string | undefined> => git(folder, 'show', `${sha}:./${path}`);
 
-/** What the remote calls its default; without that, `main` where there is one, else `master`: exactly one branch is the default. */
+/** Uses origin's HEAD if known. Otherwise `main`, unless only `master` exists. */
 async function defaultBranchOf(folder: string): Promise<string> {
   const head = await git(folder, 'symbolic-ref', '--short', '--quiet', 'refs/remotes/origin/HEAD');
   if (head !== undefined) return head.replace(/^origin\//, '');

@@ -4,10 +4,9 @@ import { withoutCredentials } from '../../../shared/redact/credentials.ts';
 
 const run = promisify(execFile);
 
-/** What `gh` signs in with, where it is not signed in already. */
+/** Credentials that `gh` may need. */
 const ofGitHub = /^(GH_TOKEN|GITHUB_TOKEN|GH_\w+|(https?|all)_proxy)$/i;
 
-/** A branch that lies at the remote, and what its pull request says. */
 export interface Proposal {
   readonly owner: string;
   readonly name: string;
@@ -17,10 +16,9 @@ export interface Proposal {
 }
 
 /**
- * Opens a pull request as the person at the keyboard, with GitHub's own command line: Lockkeeper's App needs no right to write code, and the
- * person does not get to approve a change of theirs as somebody else's (ADR 0070). Of a branch that has one already, that one.
- *
- * @returns its address; undefined where `gh` is not installed, not signed in, or says no: then a browser opens it.
+ * Opens a pull request with `gh`, or finds the existing one. Acting as the user means that the GitHub App needs no write access to code, and
+ * that the self-approval rule applies.
+ * @returns its URL, or undefined if `gh` is missing, logged out or fails.
  */
 export async function openPullRequest({ owner, name, branch, title, body }: Proposal): Promise<string | undefined> {
   const repository = ['--repo', `${owner}/${name}`];

@@ -6,24 +6,22 @@ import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/con
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
 
-/** A plan file that has no mistake in it. */
+/** A validated plan file. */
 export interface PlanFile {
-  /** As it was named on the command line. */
+  /** As given on the command line. */
   readonly path: string;
   readonly bytes: Buffer;
   readonly plan: Plan;
   readonly warnings: readonly Problem[];
 }
 
-/**
- * @throws LockkeeperError PLAN_MISSING, PLAN_PARSE when it cannot be read.
- */
+/** @throws LockkeeperError PLAN_MISSING, PLAN_PARSE */
 export function readPlanBytes(folder: string, path: string): Buffer {
   try {
     return readFileSync(resolve(folder, path));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT')
-      throw new LockkeeperError({ code: 'PLAN_MISSING', message: `There is no ${path}.`, ...similarFile(resolve(folder, path)) });
+      throw new LockkeeperError({ code: 'PLAN_MISSING', message: `Plan file ${path} was not found.`, ...similarFile(resolve(folder, path)) });
     throw new LockkeeperError({ code: 'PLAN_PARSE', message: `${path} cannot be read: ${(error as Error).message}`, hint: unreadable(error) });
   }
 }
@@ -38,15 +36,11 @@ function similarFile(path: string): { hint?: string } {
 
 function unreadable(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
-  if (code === 'EACCES' || code === 'EPERM') return 'See to its permissions: whoever runs the command must be able to read it.';
-  return code === 'EISDIR' ? 'It is a folder: name the file in it with --plan.' : 'Name another file with --plan.';
+  if (code === 'EACCES' || code === 'EPERM') return 'Check that you have permission to read the file.';
+  return code === 'EISDIR' ? 'This is a folder. Pass a file to --plan.' : 'Pass another file to --plan.';
 }
 
-/**
- * The plan file before anything is started for it, so that a mistake costs no time.
- *
- * @throws LockkeeperError with its first mistake; `details.problems` holds them all when there are more.
- */
+/** Reads and validates the plan file. @throws LockkeeperError with the first error; `details.problems` lists all if there are several. */
 export function readPlanFile(folder: string, path: string): PlanFile {
   const bytes = readPlanBytes(folder, path);
   const { plan, problems, warnings } = readPlan(bytes, path, registry);
@@ -55,10 +49,9 @@ export function readPlanFile(folder: string, path: string): PlanFile {
   return { path, bytes, plan: plan as Plan, warnings };
 }
 
-/** The lines of a release. @throws LockkeeperError as {@link activateLines} does. */
 export const linesOf = ({ plan }: PlanFile, context: ReleaseContext): readonly ActiveLine[] => activateLines(plan, context, registry);
 
-/** What the plan file of a folder says of environments; nothing where it cannot be read, which is not what was asked. */
+/** Returns the environments that the plan file declares. Ignores a missing or invalid file, because callers can work without one. */
 export function declaredIn(cwd: string, path: string): { declared?: readonly string[] } {
   try {
     return { declared: readPlanFile(cwd, path).plan.environments };

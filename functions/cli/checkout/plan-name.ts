@@ -5,10 +5,7 @@ import { readPolicy } from '../../../shared/policy/read.ts';
 import { git } from './git.ts';
 import { pathInRepository } from './pushed.ts';
 
-/**
- * The name of a plan file, for looking: as policy has it on the remote's default branch as last fetched, else in the commit at hand, else
- * the usual one. What writes asks anew.
- */
+/** Looks up a plan file's name in the policy of the last fetched default branch, then of HEAD. For reads only: writes use the current policy. */
 export async function planName(root: string, cwd: string, plan: string): Promise<string> {
   const path = pathInRepository(root, cwd, plan);
   for (const policy of await policiesAtHand(root)) {
@@ -18,7 +15,7 @@ export async function planName(root: string, cwd: string, plan: string): Promise
   return defaultPlanName;
 }
 
-/** The plans that the same policy names; none where there is no policy that can be read. */
+/** Returns an empty list if no committed policy is valid. */
 export const plansAtHand = async (root: string): Promise<Policy['plans']> => (await policiesAtHand(root))[0]?.plans ?? [];
 
 async function policiesAtHand(root: string): Promise<Policy[]> {

@@ -3,19 +3,17 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import type { Invocation } from '../model/input.ts';
 
-/** What the flags say when nobody typed them. */
 const usual = { plan: 'release.plan.yaml', stateDir: '.lockkeeper' } as const;
 
-/** Where a command is at work, and its flags as they are read from there. */
+/** The project folder, and the invocation with its paths adjusted to that folder. */
 export interface AtHome<I> {
   readonly cwd: string;
   readonly invocation: I;
 }
 
 /**
- * The folder that plan file and state lie in, from wherever below it a command was typed, as git does it: of the folders up to the
- * repository's top the nearest one that has the plan file, else the nearest that has the state, else the top. Paths that were typed stay those
- * of the folder they were typed in. Outside of a repository a folder is its own, and so it is for an `init` that finds no plan file.
+ * Searches upward for the project folder: the nearest with a plan file, else the nearest with state, else the repository root. Explicit paths
+ * stay relative to `startFolder`. Outside a repository, and for `init` without a plan file, `startFolder` is the project folder.
  */
 export function atHome<I extends Pick<Invocation, 'plan' | 'stateDir' | 'command' | 'output' | 'ingest' | 'beside'>>(typed: string, invocation: I): AtHome<I> {
   const folders = upToTop(typed);
@@ -29,7 +27,7 @@ export function atHome<I extends Pick<Invocation, 'plan' | 'stateDir' | 'command
   return { cwd, invocation: { ...invocation, plan: spelled(plan), stateDir, ...filesOf(invocation, typed) } };
 }
 
-/** The other files that a command line names; `-` is none. */
+/** Makes file arguments absolute, except `-` for stdin. */
 function filesOf(named: Pick<Invocation, 'output' | 'ingest' | 'beside'>, typed: string): Pick<Invocation, 'output' | 'ingest' | 'beside'> {
   const { output, ingest, beside } = named;
   const from = (path: string): string => (path === '-' ? path : resolve(typed, path));
@@ -40,7 +38,7 @@ function filesOf(named: Pick<Invocation, 'output' | 'ingest' | 'beside'>, typed:
   };
 }
 
-/** The folder and those above it, the repository's top last; the folder alone outside of one. */
+/** Outside a repository, returns only `folder`. */
 function upToTop(folder: string): string[] {
   const folders = [folder];
   for (let at = folder; !existsSync(join(at, '.git')); ) {

@@ -17,8 +17,8 @@ afterEach(() => clone.remove());
 const head = () => clone.git('rev-parse', 'HEAD');
 const judge = (change: Partial<Parameters<typeof judgePushed>[1]> = {}) => judgePushed(remote, { commit: head(), branch: 'main', path, ...change });
 
-describe('what a stack may be asked to run', () => {
-  it('is a commit of the remote’s branch, the newest or an older one', async () => {
+describe('assertPushed', () => {
+  it('accepts the tip of the remote branch and its ancestors', async () => {
     const first = head();
     await judge();
     clone.commit({ 'notes.md': 'more' });
@@ -27,20 +27,20 @@ describe('what a stack may be asked to run', () => {
     await judge({ commit: first });
   });
 
-  it('is not a plan file that was changed since: it says what to do', async () => {
+  it('rejects a modified plan file, with a hint', async () => {
     clone.write({ [path]: 'version: 1\nchanges: [ ]\n' });
-    await expect(judge()).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', message: expect.stringContaining(`${path} has changes`) });
+    await expect(judge()).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', message: expect.stringContaining(`${path} has uncommitted changes`) });
     clone.write({ 'beside.md': 'another file may be dirty' });
     clone.git('checkout', '--quiet', '--', path);
     await judge();
   });
 
-  it('is not a plan file that git does not know', async () => {
+  it('rejects an untracked plan file', async () => {
     clone.write({ 'billing/release.plan.yaml': 'version: 1\nchanges: []\n' });
     await expect(judge({ path: 'billing/release.plan.yaml' })).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
   });
 
-  it('is not a commit that only this clone has', async () => {
+  it('rejects an unpushed commit', async () => {
     const mine = clone.commit({ 'notes.md': 'mine' });
     await expect(judge()).rejects.toMatchObject({
       code: 'COMMIT_NOT_PUSHED',
@@ -49,25 +49,25 @@ describe('what a stack may be asked to run', () => {
     });
   });
 
-  it('is not a commit of a branch that the remote does not have', async () => {
+  it('rejects an unpushed branch', async () => {
     clone.git('checkout', '--quiet', '-b', 'feature');
-    await expect(judge({ branch: 'feature' })).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', message: 'The branch feature is not at origin.' });
+    await expect(judge({ branch: 'feature' })).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', message: 'Branch feature does not exist on origin.' });
   });
 
-  it('is left to the controller where git cannot tell, and in a pull request, whose branch it asks GitHub for', async () => {
+  it('defers to the controller for pull requests and inconclusive history', async () => {
     await judge({ commit: 'f'.repeat(40) });
     await judge({ branch: 'unknown here', pullRequest: 7 });
   });
 
-  it('is told apart from a remote that does not answer', async () => {
+  it('reports an unreachable remote separately', async () => {
     clone.git('remote', 'set-url', 'origin', join(clone.folder, 'nowhere'));
     await expect(judge()).rejects.toMatchObject({ code: 'CODE_HOST' });
     await expect(remotePolicy(remote)).rejects.toMatchObject({ code: 'CODE_HOST' });
   });
 });
 
-describe('the repository of a folder, for a stack', () => {
-  it('is what the remote’s address says', () => {
+describe('a checkout’s GitHub repository', () => {
+  it('comes from the remote’s URL', () => {
     expect(remote).toMatchObject({ remote: 'origin', owner: 'acme', name: 'storefront' });
   });
 
@@ -76,16 +76,16 @@ describe('the repository of a folder, for a stack', () => {
     await expect(remoteOf(clone.folder)).rejects.toMatchObject({ code: 'CTX_NULL' });
   });
 
-  it('has its plan files by their path from its root, wherever the command was started', () => {
+  it('has plan paths relative to its root, from any folder', () => {
     mkdirSync(join(clone.folder, 'billing'));
     expect(pathInRepository(clone.folder, join(clone.folder, 'billing'), path)).toBe('billing/release.plan.yaml');
     expect(pathInRepository(clone.folder, join(clone.folder, 'billing'), '../release.plan.yaml')).toBe(path);
-    expect(() => pathInRepository(clone.folder, clone.folder, '../elsewhere.yaml')).toThrow('lies outside');
+    expect(() => pathInRepository(clone.folder, clone.folder, '../elsewhere.yaml')).toThrow('is outside');
   });
 });
 
-describe('the policy a command through a stack keeps to', () => {
-  it('is that of the remote’s default branch, not of the folder, and not of when it was last fetched', async () => {
+describe('fetchPolicy', () => {
+  it('reads the remote’s current default branch instead of a local copy', async () => {
     expect((await remotePolicy(remote)).stack).toBeUndefined();
     const other = clone.commit({ 'lockkeeper.yaml': 'version: 1\nstack: Lockkeeper\n' });
     expect((await remotePolicy(remote)).stack).toBeUndefined();
@@ -96,8 +96,8 @@ describe('the policy a command through a stack keeps to', () => {
   });
 });
 
-describe('the policy, while the remote is silent', () => {
-  it('is what was last fetched here, for whoever decides and for nobody else', async () => {
+describe('the policy while the remote is unreachable', () => {
+  it('is available only as last fetched', async () => {
     clone.commit({ 'lockkeeper.yaml': 'version: 1\nstack: lockkeeper\n' });
     clone.git('push', '--quiet');
     rmSync(clone.origin, { recursive: true });
@@ -105,7 +105,7 @@ describe('the policy, while the remote is silent', () => {
     expect(await fetchedPolicy(remote)).toMatchObject({ stack: 'lockkeeper' });
   });
 
-  it('is unknown where nothing tells which branch is the default one', async () => {
+  it('is unknown if the default branch is unknown', async () => {
     clone.git('remote', 'set-head', 'origin', '--delete');
     expect(await fetchedPolicy(remote)).toBeUndefined();
   });

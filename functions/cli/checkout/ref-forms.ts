@@ -4,7 +4,7 @@ import { type Facts, said } from './facts.ts';
 const pullRequestForm =
   /^(?:[#!]|pr[-/]|refs\/(?:pull|merge-requests)\/|https?:\/\/\S+\/(?:pull|merge_requests|pull-requests)\/)?([1-9]\d{0,8})(?:\/(?:merge|head|files)?)?$/i;
 
-/** The number in `42`, `#42`, `PR-42`, `refs/pull/42/merge` or a pull request's URL. Null: the text says that there is none. Undefined: it is not understood. */
+/** Parses `42`, `#42`, `PR-42`, `refs/pull/42/merge` or a pull request URL. Returns null for "no pull request" and undefined for invalid text. */
 export function pullRequestIn(text: string): number | null | undefined {
   if (/^(false|null)?$/i.test(text.trim())) return null;
   const number = pullRequestForm.exec(text.trim())?.[1];

@@ -27,8 +27,8 @@ function repository(branch = 'feat/x'): string {
 const release = (flags: Partial<Invocation> = {}, environment: Record<string, string> = {}, from = folder) =>
   releaseOf({ ...invocation, ...flags }, environment, from);
 
-describe('a release', () => {
-  it('takes branch and commit from git, also from a folder inside, and is a preview unless said otherwise', async () => {
+describe('resolveRelease', () => {
+  it('reads the branch and commit from git, and defaults to preview', async () => {
     const head = repository();
     mkdirSync(join(folder, 'apps'));
     const found = await release({}, {}, join(folder, 'apps'));
@@ -36,7 +36,7 @@ describe('a release', () => {
     expect(found).not.toHaveProperty('pullRequest');
   });
 
-  it('of each field takes the first that says something: flags, own variables, the CI host, git', async () => {
+  it('prefers flags, then LOCKKEEPER_CTX_*, then CI variables, then git', async () => {
     repository();
     const ci = { GITHUB_ACTIONS: 'true', GITHUB_REF_NAME: 'ci', GITHUB_SHA: sha, GITHUB_REF: 'refs/pull/1/merge' };
     expect(await release({}, ci)).toMatchObject({ branch: 'ci', sha, pullRequest: 1, scope: 'pr-1' });
@@ -45,29 +45,29 @@ describe('a release', () => {
     expect(await release({ pr: 3, env: 'qa', branch: 'flag' }, own)).toMatchObject({ branch: 'flag', pullRequest: 3, environment: 'qa', scope: 'pr-3' });
   });
 
-  it('outside of a pull request is told so by an empty variable', async () => {
+  it('treats an empty LOCKKEEPER_CTX_PR as no pull request', async () => {
     repository();
     const ci = { GITHUB_ACTIONS: 'true', GITHUB_REF_NAME: 'x', GITHUB_SHA: sha, GITHUB_REF: 'refs/pull/1/merge', LOCKKEEPER_CTX_PR: '' };
     expect(await release({}, ci)).toMatchObject({ scope: 'branch-x' });
   });
 
-  it('takes a variable that is set to nothing for one that is not set', async () => {
+  it('treats other empty variables as unset', async () => {
     repository();
     expect(await release({}, { LOCKKEEPER_CTX_BRANCH: '', LOCKKEEPER_CTX_ENV: '' })).toMatchObject({ branch: 'feat/x', environment: 'preview' });
   });
 
-  it.each([['main'], ['master']])('of the only default branch, %s, has the scope main', async (branch) => {
+  it.each([['main'], ['master']])('gives the default branch %s the scope main', async (branch) => {
     repository(branch);
     expect(await release()).toMatchObject({ scope: 'main' });
   });
 
-  it('of master beside main has a scope of its own', async () => {
+  it('gives master its own scope if main exists', async () => {
     repository('master');
     git('branch', 'main');
     expect(await release()).toMatchObject({ scope: 'branch-master' });
   });
 
-  it('follows the remote in what the default branch is', async () => {
+  it('uses the remote’s default branch', async () => {
     repository('trunk');
     git('remote', 'add', 'origin', 'git@github.com:acme/x.git');
     git('update-ref', 'refs/remotes/origin/trunk', 'HEAD');
@@ -75,27 +75,27 @@ describe('a release', () => {
     expect(await release()).toMatchObject({ scope: 'main', repository: { owner: 'acme', name: 'x', defaultBranch: 'trunk' } });
   });
 
-  it('makes a whole commit of one that is named in short', async () => {
+  it('expands an abbreviated SHA', async () => {
     const head = repository();
     expect(await release({ sha: head.slice(0, 8) })).toMatchObject({ sha: head });
     await expect(release({ sha: 'deadbeef' })).rejects.toMatchObject({ code: 'USAGE' });
     await expect(release({ sha: '--help' })).rejects.toMatchObject({ code: 'USAGE' });
   });
 
-  it('without git names what to pass', async () => {
+  it('names the required flags outside git', async () => {
     await expect(release()).rejects.toMatchObject({ code: 'CTX_NULL', problem: { hint: expect.stringContaining('--branch or --pr') } });
     await expect(release({ branch: 'x' })).rejects.toMatchObject({ code: 'CTX_NULL', problem: { hint: expect.stringContaining('--sha') } });
     await expect(release({ pr: 1, sha })).rejects.toMatchObject({ code: 'CTX_NULL', problem: { hint: expect.stringContaining('--branch') } });
     expect(await release({ branch: 'x', sha })).toMatchObject({ scope: 'branch-x', sha, repository: { owner: 'local' } });
   });
 
-  it('on a detached head wants to know the branch', async () => {
+  it('requires a branch on a detached HEAD', async () => {
     const head = repository();
     git('checkout', '--quiet', '--detach', head);
     await expect(release()).rejects.toMatchObject({ code: 'CTX_NULL' });
   });
 
-  it('refuses a pull request that is none', async () => {
+  it('rejects an invalid pull request number', async () => {
     repository();
     await expect(release({}, { LOCKKEEPER_CTX_PR: 'seven' })).rejects.toMatchObject({
       code: 'CTX_NULL',
@@ -104,7 +104,7 @@ describe('a release', () => {
   });
 });
 
-it('a place to look at needs no commit', async () => {
+it('resolves a scope without a commit', async () => {
   expect(await placeOf({ ...invocation, pr: 4 }, {}, folder)).toMatchObject({ scope: 'pr-4', environment: 'preview' });
 });
 

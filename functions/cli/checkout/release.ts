@@ -12,14 +12,12 @@ import { localRepository } from './repository.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The repository a command is about. */
 export interface Home {
   readonly repository: Repository;
-  /** Folder that git is asked in. */
+  /** The repository's root folder. */
   readonly folder: string;
 }
 
-/** Where a command is at work. The scope is known; branch and commit may not be. */
 export interface Place extends Home {
   readonly environment: string;
   readonly scope: string;
@@ -28,15 +26,10 @@ export interface Place extends Home {
   readonly pullRequest?: number;
 }
 
-/** A place with all that a run needs. */
+/** A scope with the branch and commit that a run needs. */
 export type Release = Place & Omit<ReleaseContext, 'pullRequest'>;
 
-/**
- * The place a command line names: of each field the first that says something of flags, `LOCKKEEPER_CTX_*`, the CI host's
- * variables and git.
- *
- * @throws LockkeeperError CTX_NULL when neither pull request nor branch is known.
- */
+/** Takes each field from the flags, then `LOCKKEEPER_CTX_*`, then CI variables, then git. @throws LockkeeperError CTX_NULL without a branch or pull request. */
 export async function placeOf(selector: Selector, environment: Environment, folder: string): Promise<Place> {
   const git = await localGit(folder);
   const { env, branch, sha, pr } = selector;
@@ -45,7 +38,7 @@ export async function placeOf(selector: Selector, environment: Environment, fold
   const facts = known.branch === undefined ? firstOf(known, detachedCiFacts(environment)) : known;
   if (facts.branch === undefined && typeof facts.pullRequest !== 'number')
     throw missing(
-      'It is not known which scope is meant: there is neither a branch nor a pull request here.',
+      'Cannot determine the scope: no branch or pull request was found.',
       git ? 'Check out a branch, or pass --branch or --pr.' : outside('--branch or --pr'),
     );
   const scope = scopeName({ pullRequest: facts.pullRequest ?? undefined, branch: facts.branch ?? '', defaultBranch: facts.defaultBranch ?? 'main' });
@@ -59,7 +52,7 @@ export async function placeOf(selector: Selector, environment: Environment, fold
   };
 }
 
-/** The repository alone, for commands that name what they are about. A folder outside of git is one of its own. */
+/** A folder outside git counts as a repository of its own. */
 export async function repositoryOf(folder: string): Promise<Home> {
   const git = await localGit(folder);
   return homeOf(git, folder, git?.facts ?? {});
@@ -71,11 +64,7 @@ function homeOf(git: LocalGit | undefined, folder: string, { defaultBranch }: Fa
   return { repository: localRepository({ root, ...remote, ...(defaultBranch === undefined ? {} : { defaultBranch }) }), folder: root };
 }
 
-/**
- * The same with branch and commit, which a run needs.
- *
- * @throws LockkeeperError CTX_NULL, naming what to pass; USAGE for a commit that is none.
- */
+/** Like `resolveScope`, but requires a branch and a commit. @throws LockkeeperError CTX_NULL; USAGE for an unknown commit. */
 export async function releaseOf(selector: Selector, environment: Environment, folder: string): Promise<Release> {
   const place = await placeOf(selector, environment, folder);
   const git = await localGit(folder);
@@ -83,19 +72,19 @@ export async function releaseOf(selector: Selector, environment: Environment, fo
   if (place.branch === undefined && ref && pullRequestIn(ref)) {
     throw missing(`${ref.trim()} names a pull request, but not its source branch.`, `Pass --pr ${pullRequestIn(ref)} --branch <source branch>.`);
   }
-  if (place.branch === undefined) throw missing('The branch is not known here.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
-  if (place.sha === undefined) throw missing('There is no commit here.', git ? 'Commit first, or pass --sha.' : outside('--sha'));
+  if (place.branch === undefined) throw missing('Cannot determine the branch.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
+  if (place.sha === undefined) throw missing('Cannot determine the commit.', git ? 'Commit first, or pass --sha.' : outside('--sha'));
   return { ...place, branch: place.branch, sha: await wholeCommit(place.folder, place.sha) };
 }
 
-/** What the ops and `${ctx.…}` see of it. */
+/** The values available to ops and to `${ctx.…}`. */
 export const contextOf = ({ environment, scope, branch, sha, pullRequest }: Release): ReleaseContext => ({ environment, scope, branch, sha, pullRequest });
 
-/** `LOCKKEEPER_CTX_PR` set to nothing says that there is no pull request. */
+/** An empty `LOCKKEEPER_CTX_PR` means that there is no pull request. */
 function ownFacts(environment: Environment): Facts {
   const pr = environment['LOCKKEEPER_CTX_PR'];
   if (pr && pullRequestIn(pr) === undefined) {
-    throw new LockkeeperError({ code: 'CTX_NULL', message: 'LOCKKEEPER_CTX_PR is no pull request number.', hint: 'Set it to a number, or to nothing.' });
+    throw new LockkeeperError({ code: 'CTX_NULL', message: 'LOCKKEEPER_CTX_PR is not a pull request number.', hint: 'Set it to a number, or leave it empty.' });
   }
   return said({
     environment: environment['LOCKKEEPER_CTX_ENV'],
@@ -105,12 +94,16 @@ function ownFacts(environment: Environment): Facts {
   });
 }
 
-/** Deployments are looked for by the whole id. */
+/** Deployments are looked up by the full SHA. */
 async function wholeCommit(folder: string, sha: string): Promise<string> {
   if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return sha.toLowerCase();
   const whole = sha.startsWith('-') ? undefined : await fullSha(folder, sha);
   if (whole !== undefined) return whole;
-  throw new LockkeeperError({ code: 'USAGE', message: `${JSON.stringify(sha)} is no commit of this repository.`, hint: 'Give the whole id of a commit.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `Commit ${JSON.stringify(sha)} was not found in this repository.`,
+    hint: 'Pass a full commit SHA to --sha.',
+  });
 }
 
 const missing = (message: string, hint: string): LockkeeperError => new LockkeeperError({ code: 'CTX_NULL', message, hint });
@@ -120,7 +113,7 @@ const outside = (flags: string): string => `Run it inside a git repository, or p
 export interface ScopePlace extends Place {
   /** Name of the plan. */
   readonly plan: string;
-  /** The scope as a key, and as a path in the bucket. */
+  /** The scope's table key. `path` is its prefix in the bucket. */
   readonly key: string;
   readonly path: string;
 }

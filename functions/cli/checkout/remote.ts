@@ -5,7 +5,7 @@ import { policyFrom } from '../../../shared/policy/read.ts';
 import { git } from './git.ts';
 import { remoteAddress } from './repository.ts';
 
-/** The repository of a folder at its host. */
+/** A checkout's GitHub repository. */
 export interface Remote {
   /** Top folder of the checkout. */
   readonly root: string;
@@ -15,11 +15,7 @@ export interface Remote {
   readonly name: string;
 }
 
-/**
- * The repository by the name its remote's address has: `origin`, or the only remote there is.
- *
- * @throws LockkeeperError CTX_NULL where there is none.
- */
+/** Reads the owner and name from the URL of `origin`, or of the only remote. @throws LockkeeperError CTX_NULL */
 export async function remoteOf(folder: string): Promise<Remote> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   const remotes = await git(folder, 'remote');
@@ -28,17 +24,13 @@ export async function remoteOf(folder: string): Promise<Remote> {
   const url = remote === undefined ? undefined : await git(folder, 'remote', 'get-url', remote);
   const [owner, name] = url?.ok ? remoteAddress(url.text.trim()).split('/').slice(-2) : [];
   if (!root.ok || remote === undefined || !owner || !name) {
-    const message = 'A stack knows repositories by their name at GitHub, and this folder has no remote that tells it.';
+    const message = 'Cannot determine the GitHub repository: this folder has no usable git remote.';
     throw new LockkeeperError({ code: 'CTX_NULL', message, hint: 'Run it in a clone of the repository.' });
   }
   return { root: root.text.trim(), remote, owner, name };
 }
 
-/**
- * The policy as it stands on the remote's default branch at this moment. It is fetched: what lies in the folder may be old, or changed.
- *
- * @throws LockkeeperError CODE_HOST when the remote cannot be asked; POLICY_INVALID.
- */
+/** Fetches the policy from the remote's default branch, because the local copy may be old or edited. @throws LockkeeperError CODE_HOST, POLICY_INVALID */
 export async function remotePolicy({ root, remote }: Remote): Promise<Policy> {
   const head = await git(root, 'ls-remote', remote, 'HEAD');
   const fetched = head.ok ? await git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, 'HEAD') : head;
@@ -47,27 +39,23 @@ export async function remotePolicy({ root, remote }: Remote): Promise<Policy> {
   return policyFrom(await fileAt(root, tip, policyPath));
 }
 
-/**
- * The policy as it stood when the remote's default branch was last fetched here; undefined where nothing tells which branch that is. For whoever
- * decides while the remote is silent: the stack judges them by the policy it stored when it asked.
- */
+/** Reads the policy of the last fetched default branch, offline. Returns undefined if that branch is unknown. */
 export async function fetchedPolicy({ root, remote }: Remote): Promise<Policy | undefined> {
   const tip = await git(root, 'rev-parse', '--verify', '--quiet', `refs/remotes/${remote}/HEAD`);
   return tip.ok ? policyFrom(await fileAt(root, tip.text.trim(), policyPath)) : undefined;
 }
 
-/** The commit a branch points to at the remote; undefined where there is no such branch. @throws LockkeeperError CODE_HOST. */
+/** Returns undefined if the remote has no such branch. @throws LockkeeperError CODE_HOST */
 export async function remoteTip({ root, remote }: Remote, branch: string): Promise<string | undefined> {
   const listed = await git(root, 'ls-remote', remote, `refs/heads/${branch}`);
   if (!listed.ok) throw unanswered(remote, listed.said);
   return listed.text.split(/\s/)[0] || undefined;
 }
 
-/** A file's text at a commit; undefined where the commit has none. */
 export async function fileAt(root: string, commit: string, path: string): Promise<string | undefined> {
   const shown = await git(root, 'show', `${commit}:${path}`);
   return shown.ok ? shown.text : undefined;
 }
 
 const unanswered = (remote: string, said: string): LockkeeperError =>
-  new LockkeeperError({ code: 'CODE_HOST', message: `The remote ${remote} does not answer: ${said}`, hint: 'Check that `git fetch` works here.' });
+  new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read from git remote ${remote}: ${said}`, hint: 'Check that `git fetch` works here.' });

@@ -9,7 +9,7 @@ it.each([
   'https://x-access-token:ghs_secret@github.com/acme/storefront.git',
   'ssh://git@github.com:22/acme/storefront.git',
   'git://github.com//acme/storefront',
-])('%s is one repository, however it was cloned', (remote) => {
+])('normalizes %s to the same address', (remote) => {
   expect(remoteAddress(remote)).toBe('github.com/acme/storefront');
 });
 

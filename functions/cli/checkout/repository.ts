@@ -3,10 +3,7 @@ import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 
-/**
- * The repository of a person's machine. Its id is a hash of the remote's address, so that every clone has the same one, or of
- * the folder's path where there is no remote.
- */
+/** Identifies a repository for local runs. The id hashes the remote's address, so all clones share it; without a remote, it hashes the folder's path. */
 export function localRepository({ root, remote, defaultBranch }: { root: string; remote?: string; defaultBranch?: string }): Repository {
   const address = remote === undefined ? undefined : remoteAddress(remote);
   const place = address ?? realpathSync(root);
@@ -22,10 +19,7 @@ export function localRepository({ root, remote, defaultBranch }: { root: string;
   };
 }
 
-/**
- * `host/path` of a remote: the same for `git@host:path.git` and `https://token@host/path`, without credentials, port, case of
- * the host and the ending. A remote that is a path stays one.
- */
+/** Normalizes SSH and HTTPS remotes to `host/path`: lowercase host, no credentials, port or `.git`. A local path stays a path. */
 export function remoteAddress(remote: string): string {
   const url = /^[a-z][a-z0-9+.-]*:\/\/(?:[^@/]*@)?([^/:]*)(?::\d+)?\/*(.*)$/i.exec(remote);
   const scp = /^(?:[^@/]*@)?([^/:]+):(?!\/\/)(.*)$/.exec(remote);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { absorbInto } from './absorb.ts';
 
-it('makes nothing of a stack the plan: what its resources are stands in its own files', () => {
+it('refuses to absorb a stack line', () => {
   const plan = Buffer.from('version: 1\nchanges:\n  - { id: net, adapter: terraform, op: root, path: infra }\n');
   const line = { id: 'net', adapter: 'terraform', op: 'root', status: 'update', outputs: {}, changes: [] };
   const drift = [

@@ -18,11 +18,9 @@ import type { CommandContext } from './command.ts';
 import { runCommand } from './run.ts';
 
 /**
- * `absorb <line>`: makes what somebody edited outside the plan. A plan run says what is live; the file gets it where the old value stands. Here
- * it is written into the file at hand. For a deployed stack, which runs commits, it becomes a commit of the person's own on a branch of its own,
- * pushed, and a pull request, and the file at hand stays (ADR 0070).
- *
- * @throws LockkeeperError USAGE, NOTHING_TO_ABSORB, CANNOT_ABSORB; what planning throws.
+ * Copies a line's drifted values into the plan file. An installation runs only commits, so with `--stack` the change is pushed to a branch
+ * instead.
+ * @throws LockkeeperError USAGE, NOTHING_TO_ABSORB, CANNOT_ABSORB; errors from planning.
  */
 export async function absorbCommand(invocation: Input<'line'>, surroundings: CommandContext): Promise<Answer> {
   const { line, plan } = invocation;
@@ -30,18 +28,18 @@ export async function absorbCommand(invocation: Input<'line'>, surroundings: Com
   const { body, absorbed, left } = absorbInto(readPlanBytes(surroundings.cwd, plan), plan, line, planned);
   if (invocation.stack === undefined) {
     writeFileSync(resolve(surroundings.cwd, plan), body);
-    return absorbAnswer(invocation, { absorbed, left }, `${plan} says it now. Look at the change, commit it, and apply.`);
+    return absorbAnswer(invocation, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
   }
   const pushed = await onBranchOfItsOwn({ line, path: plan, body, absorbed }, surroundings);
   return absorbAnswer(
     invocation,
     { absorbed, left },
-    `It is on branch ${pushed.branch} at ${pushed.remote}. ${pushed.opened ? 'Its' : 'Open its'} pull request: ${pushed.url}`,
+    `Pushed branch ${pushed.branch} to ${pushed.remote}. ${pushed.opened ? 'Review the' : 'Open a'} pull request: ${pushed.url}`,
     pushed,
   );
 }
 
-/** The plan file with what a plan run found live in a line. @throws LockkeeperError USAGE, NOTHING_TO_ABSORB, CANNOT_ABSORB. */
+/** Returns the plan file with the live values that a plan run found for one line. */
 export function absorbInto(before: Buffer, path: string, line: string, { document }: Pick<Answer, 'document'>): AbsorbSelection & { readonly body: Buffer } {
   const lines = (document['lines'] ?? []) as readonly LineReport[];
   assertLineExists(
@@ -52,8 +50,8 @@ export function absorbInto(before: Buffer, path: string, line: string, { documen
   if (registry.find(found.adapter, found.op)?.stack !== undefined)
     throw cannotAbsorb(
       line,
-      'it is a stack, whose resources stand in its own files and not in the plan file',
-      'Write what is live into those files, and commit them.',
+      'it is a stack, whose resources are defined outside the plan file',
+      'Update the stack’s own files with the live values, and commit them.',
     );
   const { absorbed, left } = selectAbsorbable(line, found, (document['drift'] ?? []) as readonly DriftItem[]);
   const body = absorbIntoPlanFile(before, line, absorbed);
@@ -61,18 +59,17 @@ export function absorbInto(before: Buffer, path: string, line: string, { documen
   return { body, absorbed, left };
 }
 
-/** What was live may be what no plan file may say, such as something that looks like a secret. */
+/** A live value may be invalid in a plan file, for example if it looks like a secret. */
 function judgePlan(line: string, bytes: Buffer, path: string): void {
   const [problem] = readPlan(bytes, path, registry).problems;
   if (problem)
     throw cannotAbsorb(
       line,
-      `with it, the plan file would break a rule (${problem.code}): ${problem.message.replace(/\.$/, '')}`,
-      problem.hint ?? 'Change it by hand.',
+      `the plan file would become invalid (${problem.code}): ${problem.message.replace(/\.$/, '')}`,
+      problem.hint ?? 'Edit the plan file manually.',
     );
 }
 
-/** @param typed the flags by which the next command is about the same place. */
 export function absorbAnswer(
   { line = '', plan, ...typed }: Pick<Invocation, 'line' | 'plan'> & Typed,
   { absorbed, left }: AbsorbSelection,
@@ -89,7 +86,7 @@ export function absorbAnswer(
       wrapLines(
         [
           ...absorbed.map(({ label, path: at, from, to }) => `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(said(from))} → ${plain(said(to))}`),
-          ...stays.map(({ why, hint }) => `${paint('open', '?')} Left as it is: ${plain(why)}. ${plain(hint)}`),
+          ...stays.map(({ why, hint }) => `${paint('open', '?')} Skipped: ${plain(why)}. ${plain(hint)}`),
           plain(next),
           '',
         ].join('\n'),

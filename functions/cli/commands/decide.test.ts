@@ -21,7 +21,7 @@ async function decided(id: string, verdict: 'approve' | 'reject'): Promise<Run> 
   return bench.run(id);
 }
 
-it('a plan that was rejected, asked about again and applied: whoever rejects it once more is not told that nothing was written', async () => {
+it('does not report an old rejection for a plan that was later approved and applied', async () => {
   bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const rejected = await decided(await bench.command({ commit: 'one', environment: 'production', scope: 'main' }), 'reject');
   bench.clock.advance(1000);
@@ -41,5 +41,5 @@ it('a plan that was rejected, asked about again and applied: whoever rejects it 
     },
   });
   expect((await say('approve')).run.id).toBe(applied.id);
-  expect(notes).toEqual([expect.stringContaining('this is what came of it')]);
+  expect(notes).toEqual([expect.stringContaining('Showing the result')]);
 });

@@ -37,10 +37,9 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
 }
 
 /**
- * Writes the answer and wakes the run. An answer that was given before, by a command that did not live to tell what came of it, is
- * not given twice: what came of it is shown.
- *
- * @throws LockkeeperError USAGE, QUESTION_UNKNOWN; ALREADY_DECIDED when the same person has answered otherwise. The newest question of a plan counts.
+ * Records a decision on the plan's latest approval request. If an earlier, perhaps interrupted, command recorded the same decision, returns
+ * that request.
+ * @throws LockkeeperError USAGE, QUESTION_UNKNOWN; ALREADY_DECIDED if the user made the opposite decision.
  */
 export async function answered(
   store: Store,
@@ -60,20 +59,19 @@ export async function answered(
     const before = unknown ? await findPreviousDecision(store, repository, wanted, answer) : undefined;
     if (!before) throw error;
     if (before.decision.verdict !== answer.verdict) throw answeredOtherwise(before);
-    note(`You ${verdictPastTense[answer.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}: this is what came of it.`);
+    note(`You already ${verdictPastTense[answer.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`);
     return before;
   }
 }
 
-/** The question is closed, by the other answer of the same person: what came of that is not what is wanted now. */
 function answeredOtherwise({ run, digest, decision }: PreviousDecision): LockkeeperError {
-  const is = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is at work (${run.phase})`;
-  const message = `Plan ${digest.slice(0, 12)} is not open any more: you ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${is}.`;
+  const is = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is in progress (${run.phase})`;
+  const message = `Plan ${digest.slice(0, 12)} is no longer awaiting approval: you ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${is}.`;
   const hint = nextStepHint(run);
   return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(hint === undefined ? {} : { hint }) });
 }
 
-/** A rejection has done what it was to do when its run ended so. */
+/** `reject` succeeds if the run ended as rejected. */
 export function answerOfVerdict(verdict: Verdict, report: RunReport, typed: Typed): Answer {
   const answer = runAnswer(report, typed);
   return verdict === 'reject' && report.status === 'rejected' ? asSuccess(answer) : answer;

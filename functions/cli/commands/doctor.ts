@@ -9,18 +9,18 @@ import type { Surroundings } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 
-/** The hash of the functions that lie beside this command: in a package next to it, in a checkout where the build puts them. */
+/** Hashes the Lambda bundles that belong to this CLI, in the package or in the checkout's dist/. */
 function ownCode(): string | undefined {
   const places = ['../functions', '../../../dist/functions'].map((place) => fileURLToPath(new URL(place, import.meta.url)));
   return places.map(codeHash).find((hash) => hash !== undefined);
 }
 
-/** Looks at a deployed stack with the caller's credentials. Writes nothing, anywhere. */
+/** Checks an installation with the caller's credentials. Changes nothing. */
 export async function doctor(
   { stack }: Pick<Invocation, 'stack'>,
   { environment, redactor, version }: Pick<Surroundings, 'environment' | 'redactor' | 'version'>,
 ): Promise<Answer> {
-  if (!stack) throw new LockkeeperError({ code: 'USAGE', message: 'doctor looks at a deployed stack: name it with --stack.' });
+  if (!stack) throw new LockkeeperError({ code: 'USAGE', message: 'doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.' });
   const probes = awsProbes(environment, redactor);
   try {
     return await throughAws(async () => reportOfFindings(stack, await examine(probes, { stack, version, code: ownCode(), now: Date.now() }, redactor.mask)));

@@ -22,10 +22,8 @@ import type { DriftInput, Input } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 
 /**
- * `drift ingest`: reads what another tool printed, and prints the same document as `drift` (R3.19). Nothing is asked of anybody: what the tool
- * wrote is all there is. An input that cannot be read stands in the document as its error, and the exit code is 1.
- *
- * @param version of this Lockkeeper. @throws LockkeeperError USAGE, POLICY_INVALID, KEY_INVALID.
+ * Converts another tool's output to a drift document, offline. Unparseable input becomes the document's error, with exit code 1.
+ * @throws LockkeeperError USAGE, POLICY_INVALID, KEY_INVALID
  */
 export async function ingestCommand(
   invocation: DriftInput & Input<never, 'ingest' | 'beside' | 'engine'>,
@@ -35,10 +33,10 @@ export async function ingestCommand(
   judge(invocation, cwd);
   const { ingest = '-', beside, member, engine } = invocation;
   if (ingest === '-' && beside === '-')
-    throw new LockkeeperError({ code: 'USAGE', message: 'There is one stdin, and not two.', hint: 'Name a file for one of the two.' });
+    throw new LockkeeperError({ code: 'USAGE', message: 'The input and --beside cannot both be read from stdin.', hint: 'Pass a file for one of them.' });
   const by = { lockkeeper: version, ...(member === undefined ? {} : { member }) };
   if (member === undefined || member === '') {
-    const message = 'Say with --member which member of the workspace this is of: the input does not name it.';
+    const message = 'Pass --member <name> to say which workspace member the input belongs to.';
     return driftAnswer(
       { document: failedRead(by, 'member-required', message), problem: { code: 'DRIFT_NOT_READ', message, details: { reason: 'member-required' } } },
       invocation,
@@ -59,7 +57,7 @@ export async function ingestCommand(
     const output = readToolOutput(given, key === undefined ? about : { ...about, key });
     const alone = key === undefined && isPathsAlone(output.reading.records) ? [pathsAlone] : [];
     const idle = idleShown(invocation, output.reading.records, cwd);
-    for (const note of [`This was read as ${output.kind}.`, ...output.reading.notes, ...alone, ...idle]) surroundings.reporter.note(note);
+    for (const note of [`Detected input format: ${output.kind}.`, ...output.reading.notes, ...alone, ...idle]) surroundings.reporter.note(note);
     return driftAnswer({ document: documentOf(output, { ...by, member }), read: output.reading.read, engine: output.reading.engine }, invocation, surroundings);
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
@@ -68,7 +66,7 @@ export async function ingestCommand(
   }
 }
 
-/** Flags about what is shown that came to nothing. */
+/** Warns about `--show` and `--env` values that match nothing. */
 function idleShown({ show = [], env }: Pick<DriftInput, 'show' | 'env'>, records: readonly DriftRecord[], cwd: string): string[] {
   const types = new Set(records.map(({ resourceType }) => resourceType));
   const idle = show.filter((text) => {
@@ -76,25 +74,28 @@ function idleShown({ show = [], env }: Pick<DriftInput, 'show' | 'env'>, records
     return !entry || ![...types].some((type) => coversType(entry, type));
   });
   return [
-    ...idle.map((text) => `--show ${quoted(text)} shows nothing: no resource in this is of that type.`),
-    ...(env === undefined || knowsEnvironment(env, cwd) ? [] : [`${policyPath} says nothing of an environment ${quoted(env)}: it shows nothing for it.`]),
+    ...idle.map((text) => `--show ${quoted(text)} has no effect: the input has no resource of that type.`),
+    ...(env === undefined || knowsEnvironment(env, cwd) ? [] : [`--env has no effect: ${policyPath} has no environment ${quoted(env)}.`]),
   ];
 }
 
 const documentOf = ({ kind, reading }: ReadOutput, by: { readonly member: string; readonly lockkeeper: string }): ReadDocument =>
   readDocument(by, reading.records, { input: kind, ...(reading.notes.length === 0 ? {} : { notes: reading.notes }) });
 
-/** @throws LockkeeperError USAGE for flags that say something of a read which is over. */
 function judge(invocation: DriftInput, cwd: string): void {
   judgePrinting(invocation, cwd);
   const { read, resource, components, stack, sim } = invocation;
   const asked = { '--read': read, '--resource': resource, '--components': components, '--stack': stack, '--sim': sim || undefined };
   const [flag] = Object.entries(asked).flatMap(([name, value]) => (value === undefined ? [] : [name]));
   if (flag === undefined) return;
-  throw new LockkeeperError({ code: 'USAGE', message: `${flag} is about a read that is to be made; this one is over.`, hint: 'Leave it out.' });
+  throw new LockkeeperError({
+    code: 'USAGE',
+    message: `${flag} cannot be used with drift ingest, which only reads existing output.`,
+    hint: 'Remove the flag.',
+  });
 }
 
-/** What a file holds, or stdin for `-`. Stdin is awaited: somebody may still be writing to it. */
+/** Reads a file, or all of stdin for `-`. */
 async function bytesAt(path: string, { cwd, stdin }: Pick<Surroundings, 'cwd' | 'stdin'>): Promise<Uint8Array> {
   return capturedOutput(path === '-' && stdin ? await buffer(stdin()) : named(path, () => readFileSync(resolve(cwd, path))));
 }
@@ -108,7 +109,7 @@ function named<T>(path: string, read: () => T): T {
     throw new LockkeeperError({
       code: 'USAGE',
       message: `${quoted(path)} cannot be read: ${code}.`,
-      hint: 'Name the file that the tool wrote, or - for stdin.',
+      hint: 'Pass the file that the tool wrote, or - for stdin.',
     });
   }
 }

@@ -21,7 +21,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Surroundings whose words are kept, on a terminal or not. */
+/** A context that captures its output. */
 function around(isTTY = false) {
   const said = { out: '', err: '', both: '' };
   const redactor = createRedactor();
@@ -48,7 +48,7 @@ const document = readDocument({ member: 'main', lockkeeper: '1.2.3' }, [
 ]);
 const clean = readDocument({ member: 'main', lockkeeper: '1.2.3' }, [record('web')]);
 
-/** How a document that was read is answered. */
+/** Prints a drift document and returns the output. */
 function answered(argv: readonly string[], isTTY = false, given = document) {
   const surroundings = around(isTTY);
   const answer = driftAnswer({ document: given, read: 'live-read' }, asked(...argv), surroundings);
@@ -57,8 +57,8 @@ function answered(argv: readonly string[], isTTY = false, given = document) {
   return { exit: answer.exit, problem: answer.problem?.code, printed: surroundings.said.out, complained: surroundings.said.err, said: surroundings.said.both };
 }
 
-describe('a read that ran', () => {
-  it('ends with 0, drift or not, and prints one document with the head of the read contract (R3.13, R3.27, R3.32)', () => {
+describe('a successful read', () => {
+  it('prints a drift document and exits with 0, even with drift (R3.13, R3.27, R3.32)', () => {
     for (const given of [document, clean]) {
       const { exit, printed, complained } = answered([], false, given);
       expect({ exit, complained }).toEqual({ exit: 0, complained: '' });
@@ -67,32 +67,32 @@ describe('a read that ran', () => {
     expect(JSON.parse(answered([]).printed)).toMatchObject({ contract: 1, lockkeeper: '1.2.3', member: 'main', drift: 'v1' });
   });
 
-  it('ends with 1 and DRIFT_FOUND with --fail-on-drift when something drifted, and prints the same', () => {
+  it('exits with 1 and DRIFT_FOUND under --fail-on-drift, with the same output', () => {
     expect(answered(['--fail-on-drift'])).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND', complained: expect.stringContaining('1 drifted') });
     expect(answered(['--fail-on-drift']).printed).toBe(answered([]).printed);
     expect(answered(['--fail-on-drift'], false, clean)).toMatchObject({ exit: 0, problem: undefined });
   });
 
-  it.each(['missing', 'unclaimed'] as const)('calls what is %s drift, and what is pending, undeclared or not observed not', (status) => {
+  it.each(['missing', 'unclaimed'] as const)('counts %s as drift, but not pending, undeclared or not observed', (status) => {
     const of = (...records: ReturnType<typeof record>[]) => answered(['--fail-on-drift'], false, readDocument({ member: 'main' }, records)).exit;
     expect(of(record('a', { status }))).toBe(1);
     const unobserved = { reason: 'read-failed' } as const;
     expect(of(record('a', { status: 'pending' }), record('b', { status: 'undeclared' }), record('c', { status: 'not-observed', unobserved }))).toBe(0);
   });
 
-  it('says on the side that something was not observed: that is neither', () => {
+  it('reports unobserved records on stderr', () => {
     const given = readDocument({ member: 'main' }, [record('c', { status: 'not-observed', unobserved: { reason: 'read-failed' } })]);
     expect(answered([], false, given).complained).toContain('1 record could not be observed');
   });
 
-  it('is a list on a terminal or with --text, and the document where a program reads along', () => {
+  it('prints a list on a terminal or with --text, and JSON in a pipe', () => {
     const list = answered(['--fail-on-drift'], true).printed;
     expect(list).toContain('Plan main: 1 in sync, 1 drifted');
     expect(list.indexOf('~ db ')).toBeLessThan(list.indexOf('= web'));
     expect(answered(['--text', '--fail-on-drift']).printed).toBe(list);
   });
 
-  it('has on a terminal what is to be done below the list, as it is typed, and in a pipe the same with --text', () => {
+  it('suggests the next commands below the list', () => {
     const failed = answered(['--fail-on-drift', '--sim', '--env', 'staging'], true);
     expect(failed.said.indexOf('~ db ')).toBeLessThan(failed.said.indexOf('DRIFT_FOUND'));
     expect(failed.said).toContain('lockkeeper plan --reconcile --env staging --sim');
@@ -101,13 +101,13 @@ describe('a read that ran', () => {
     expect(answered(['--text'], false, clean).printed).not.toContain('reconcile');
   });
 
-  it('is a stream with --stream: a start with what is expected, the records, a settle (R3.25)', () => {
+  it('streams a start line, the records and a settle line (R3.25)', () => {
     const { printed } = answered(['--stream']);
     expect(printed.trim().split('\n')).toHaveLength(4);
     expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({ records: document.records, doubts: [] });
   });
 
-  it('is one stream of several reads where a plan has stacks: each has its own start and settle (R3.25)', () => {
+  it('streams each stack with its own start and settle lines (R3.25)', () => {
     const ofStack = driftRecord({
       member: 'net',
       engine: 'terraform',
@@ -123,14 +123,14 @@ describe('a read that ran', () => {
     expect(printed.match(/"drift-start"/g)).toHaveLength(2);
   });
 
-  it('goes to a file with -o, and then nothing stands on stdout', () => {
+  it('writes to a file instead of stdout with -o', () => {
     expect(answered(['-o', 'found.json'], true).printed).toBe('');
     expect(parseDriftDocument(readFileSync(join(folder, 'found.json'), 'utf8'))).toEqual(document);
     expect(answered(['--stream', '-o', 'found.ndjson']).printed).toBe('');
     expect(readFileSync(join(folder, 'found.ndjson'), 'utf8').split('\n')).toHaveLength(5);
   });
 
-  it('lets no registered secret out, in whatever form it prints (I1)', () => {
+  it('masks registered secrets in every format (I1)', () => {
     const canary = 'CANARY-in-a-drift-record';
     const given = readDocument({ member: 'main' }, [record('web', { status: 'drifted', attributes: [{ path: 'a', before: canary, after: `x${canary}` }] })]);
     for (const argv of [[], ['--text'], ['--stream'], ['-o', 'secret.json']]) {
@@ -144,7 +144,7 @@ describe('a read that ran', () => {
 });
 
 describe('a read that could not run', () => {
-  /** What the command prints, where nothing is started for it. */
+  /** Runs a command that fails before opening the backend. */
   async function refused(...argv: string[]) {
     const surroundings = around();
     const answer = await execute('drift', asked(...argv), { ...surroundings, reporter: surroundings.console, version: '1.2.3' });
@@ -164,7 +164,7 @@ describe('a read that could not run', () => {
     ['no-drift-read', ['--member', 'elsewhere']],
     ['env-required', []],
     ['command-failed', ['--plan', 'none.yaml', '--env', 'preview']],
-  ] as const)('is a document without records and with the error %s, and the exit is 1 (R3.28)', async (code, argv) => {
+  ] as const)('gives a document with the error %s, no records and exit code 1 (R3.28)', async (code, argv) => {
     plan('preview, production');
     const { exit, printed, complained } = await refused(...argv);
     const found = parseDriftDocument(printed) as ReturnType<typeof readDocument>;
@@ -173,25 +173,25 @@ describe('a read that could not run', () => {
     expect(complained).toContain(found.error?.message.replace(/^[A-Z_]+: /, ''));
   });
 
-  it('says with --stream nothing on stdout, and why on stderr (R3.29)', async () => {
+  it('prints only to stderr with --stream (R3.29)', async () => {
     expect(await refused('--stream', '--read', 'plan')).toEqual({ exit: 1, printed: '', complained: expect.stringContaining('not as plan') });
   });
 
-  it('takes the only environment there is, and asks for one where there are several', async () => {
+  it('defaults to the only environment, and requires --env if there are several', async () => {
     plan('preview');
     expect((await refused('--resource', 'a', '--read', 'live-read')).printed).not.toContain('env-required');
     plan('preview, production');
     expect((await refused()).printed).toContain('`preview` and `production`');
   });
 
-  it('is refused with exit 2 where its file cannot be written', async () => {
+  it('exits with 2 if the output file is unwritable', async () => {
     await expect(refused('--read', 'plan', '-o', 'no/such/folder.json')).rejects.toMatchObject({
       code: 'USAGE',
       message: expect.stringContaining('cannot be written'),
     });
   });
 
-  it('is refused before that, with exit 2, for two ways to print at once', async () => {
+  it('exits with 2 for conflicting output formats', async () => {
     await expect(refused('--stream', '--text')).rejects.toMatchObject({ code: 'USAGE' });
     await expect(refused('--stream', '--json')).rejects.toMatchObject({ code: 'USAGE' });
   });

@@ -18,10 +18,9 @@ import type { Answer } from '../model/result.ts';
 import type { CommandContext } from './command.ts';
 
 /**
- * `drift`: reads a plan's own lines, or one of its stacks where it lies, and prints what it found as drift records. Nothing is written but what the stack notes of its own work (I4).
- * Whatever keeps the read from running stands in the document, and the exit code is 1 (R3.28).
- *
- * @param version of this Lockkeeper. @throws Interrupted; LockkeeperError USAGE.
+ * Reads the drift of a plan's lines, or of one stack in the working tree. Changes no resources (I4). A failed read becomes the document's
+ * error, with exit code 1.
+ * @throws Interrupted; LockkeeperError USAGE
  */
 export async function driftCommand(invocation: DriftInput, surroundings: CommandContext): Promise<Answer> {
   judgePrinting(invocation, surroundings.cwd);
@@ -29,15 +28,14 @@ export async function driftCommand(invocation: DriftInput, surroundings: Command
   return driftAnswer(await printedOf(invocation, surroundings), invocation, surroundings);
 }
 
-/** @throws LockkeeperError USAGE for what is no attribute, and where nothing is shown by a list. */
 function judgeShow(invocation: DriftInput, surroundings: Surroundings): void {
   if (invocation.show === undefined) return;
   shownIn({ show: invocation.show }, surroundings.cwd);
   if (isStackLine(invocation, surroundings)) return;
   throw new LockkeeperError({
     code: 'USAGE',
-    message: '--show is of a stack alone: values of other lines are shown where nothing in them is secret.',
-    hint: 'Leave it out.',
+    message: '--show applies only to Terraform, OpenTofu and Pulumi lines. Other lines always show their non-secret values.',
+    hint: 'Remove --show, or select a stack with --member <line>.',
   });
 }
 

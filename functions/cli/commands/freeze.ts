@@ -22,11 +22,7 @@ export function freezeCommand(command: FreezeCommand): CommandHandler<Input<'env
     });
 }
 
-/**
- * What was typed, judged before anything is asked for.
- *
- * @param mask takes secrets of this machine out of the reason: everybody reads it. @throws LockkeeperError USAGE for an end that is none.
- */
+/** `mask` removes secrets from the reason, which other users can read. @throws LockkeeperError USAGE for an invalid `until`. */
 export function freezeSaid(
   { command, until = '', reason = '' }: Pick<Invocation, 'command' | 'until' | 'reason'>,
   now: number,
@@ -48,23 +44,22 @@ export function freezeAnswer(environment: string, { current, before, resumed = [
     text: ({ columns }) => {
       const rows = current
         ? frozenRows(current, before, typed)
-        : [before ? `${environment} is not frozen any more.` : `${environment} was not frozen: nothing is changed.`];
+        : [before ? `${environment} is no longer frozen.` : `${environment} was not frozen. Nothing changed.`];
       const came = runs.map(
-        ({ run, outcome }) => `Run ${run.slice(0, 12)}: ${outcome}. ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, typed)} shows it.`,
+        ({ run, outcome }) => `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, typed)}.`,
       );
       return wrapLines(`${[...rows, ...came].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
     },
   };
 }
 
-/** What holds now, for whom, in whose place, and what takes it back. */
 function frozenRows(current: Freeze, before: Freeze | undefined, typed: Typed): string[] {
   const { sim, stack } = typed;
-  const here = stack === undefined ? ` It holds for ${sim ? 'the simulation' : 'the runs'} of this folder alone; a deployed stack is told with --stack.` : '';
+  const here = stack === undefined ? ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.` : '';
   const same = before && before.until === current.until && before.reason === current.reason && before.by === current.by;
   return [
-    `${freezeText(current)} Nothing new is applied there until then; plans and questions go on.${here}`,
-    ...(before && !same ? [`It takes the place of what was said before: ${freezeText(before)}`] : []),
-    `${withFlags(`\`lockkeeper unfreeze ${current.environment}\``, typed)} takes it back.`,
+    `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${here}`,
+    ...(before && !same ? [`This replaces the previous freeze: ${freezeText(before)}`] : []),
+    `To lift the freeze, run ${withFlags(`\`lockkeeper unfreeze ${current.environment}\``, typed)}.`,
   ];
 }

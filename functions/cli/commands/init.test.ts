@@ -46,7 +46,7 @@ const drift = (key: string, label: string, adapter = 'vercel', op = 'env'): Drif
 });
 const found = [drift('env:preview:*:API', 'API'), drift('env:preview:feat:ONE', 'ONE'), drift('env:preview:*:OTHER', 'OTHER')];
 
-/** A look at a world in which this lies about. */
+/** A fake plan run that reports these resources. */
 const seeing =
   (drift: readonly DriftItem[], rest: object = {}, meanwhile = () => {}) =>
   async (): Promise<Answer> => {
@@ -62,7 +62,7 @@ changes:
 `;
 
 describe('init without a plan file', () => {
-  it('writes one that validate accepts for what the files show, and says what it saw', async () => {
+  it('writes a valid plan for the detected providers, and lists them', async () => {
     write('package.json', JSON.stringify({ dependencies: { '@neondatabase/serverless': '1', '@clerk/nextjs': '6' }, devDependencies: { vercel: '40' } }));
     write('.vercel/project.json', JSON.stringify({ projectId: 'prj_abc', orgId: 'team_x' }));
     write('.neon', JSON.stringify({ projectId: 'calm-river-1' }));
@@ -125,7 +125,7 @@ describe('init without a plan file', () => {
     }
   });
 
-  it('names variables of an example file, and carries no value of any file (I1)', async () => {
+  it('suggests variable names from an example file, and copies no values (I1)', async () => {
     write(
       '.env.example',
       'STRIPE_SECRET_KEY=sk_live_51HcanaryCanary\nPEM="-----BEGIN\nAAAACANARY=\n-----"\nexport NODE_ENV=test\nDATABASE_URL=postgres://a:canarypassword@h/d\n',
@@ -137,24 +137,24 @@ describe('init without a plan file', () => {
     expect(`${read()}${said(answer)}${JSON.stringify(answer.document)}`).not.toMatch(/canary|sk_live|sk_test|NODE_ENV/i);
   });
 
-  it('says what it has no op for', async () => {
+  it('reports providers without an adapter', async () => {
     write('netlify.toml', '');
-    expect(said(await start())).toContain('? Netlify: netlify.toml. There is no op of this provider: `http.resource`');
+    expect(said(await start())).toContain('? Netlify: netlify.toml. No built-in adapter supports this provider. Use `http.resource`');
   });
 
-  it('prints it, and writes nothing, with --dry-run', async () => {
+  it('only prints the file with --dry-run', async () => {
     const answer = await start('--dry-run');
     expect(files()).toEqual([]);
     expect(answer.document).toMatchObject({ created: false, dryRun: true, text: expect.stringContaining('version: 1') });
     expect(said(answer)).toContain('changes:');
   });
 
-  it('takes no --adopt: there is nothing to add lines to', async () => {
-    await expect(start('--adopt', 'x')).rejects.toThrow(/no release\.plan\.yaml/);
+  it('rejects --adopt', async () => {
+    await expect(start('--adopt', 'x')).rejects.toThrow(/release\.plan\.yaml does not exist/);
     expect(files()).toEqual([]);
   });
 
-  it('has git ignore the state folder, once, and leaves what the file says', async () => {
+  it('adds the state folder to .gitignore once, keeping its content', async () => {
     write('.gitignore', 'node_modules');
     expect((await start()).document).toMatchObject({ ignored: '.lockkeeper/' });
     expect(read('.gitignore')).toBe('node_modules\n.lockkeeper/\n');
@@ -167,7 +167,7 @@ describe('init without a plan file', () => {
 describe('init with a plan file', () => {
   beforeEach(() => write('release.plan.yaml', plan));
 
-  it('adds lines that keep what no plan manages, in this environment, under ids that are free, and leaves every byte (R0.3)', async () => {
+  it('appends lines for unmanaged resources and keeps every existing byte (R0.3)', async () => {
     const answer = await adopting(seeing([...found, drift('branch:Feat/X', 'Neon branch Feat/X', 'neon', 'branch')]));
     expect(answer.document).toMatchObject({
       created: false,
@@ -179,7 +179,7 @@ describe('init with a plan file', () => {
       ],
     });
     expect(read().slice(0, plan.length)).toBe(plan);
-    expect(read().slice(plan.length)).toBe(`  # Found by \`lockkeeper init\`, and kept as it is.
+    expect(read().slice(plan.length)).toBe(`  # Existing resources, adopted by \`lockkeeper init\`.
   - id: env-preview
     adapter: vercel
     op: env
@@ -206,42 +206,42 @@ describe('init with a plan file', () => {
     expect(validate(typed(), { cwd })).toMatchObject({ exit: 0 });
   });
 
-  it('adds nothing twice that another line of the plan wants, or two lines see', async () => {
+  it('skips resources that are already planned or reported twice', async () => {
     const lines = [{ id: 'env', adapter: 'vercel', op: 'env', status: 'create', changes: [{ key: 'env:preview:*:API' }] }];
     const answer = await adopting(seeing([...found, ...found], { lines }));
     expect(answer.document['added']).toMatchObject([{ keys: ['env:preview:feat:ONE'] }, { keys: ['env:preview:*:OTHER'] }]);
   });
 
-  it('gives an id that is taken a number', async () => {
+  it('adds a number to an id that is taken', async () => {
     write('release.plan.yaml', plan.replace('id: env,', 'id: env-preview,'));
     expect((await adopting(seeing(found.slice(0, 1)))).document['added']).toMatchObject([{ id: 'env-preview-2' }]);
   });
 
-  it.each(['env:preview:*:API', 'API', 'id of API'])('takes %s alone when it is named', async (name) => {
+  it.each(['env:preview:*:API', 'API', 'id of API'])('adopts only %s when it is named', async (name) => {
     expect((await adopting(seeing(found), '--adopt', name)).document['added']).toMatchObject([{ keys: ['env:preview:*:API'] }]);
   });
 
-  it('refuses a name that nothing has, and lists what there is', async () => {
+  it('rejects an unknown name and lists the candidates', async () => {
     const refused = adopting(seeing(found), '--adopt', 'ONE', '--adopt', 'NOTHING');
     await expect(refused).rejects.toMatchObject({
-      problem: { code: 'USAGE', message: 'Nothing unmanaged is called NOTHING.', hint: expect.stringContaining('env:preview:*:OTHER') },
+      problem: { code: 'USAGE', message: 'No unmanaged resource matches NOTHING.', hint: expect.stringContaining('env:preview:*:OTHER') },
     });
     expect(read()).toBe(plan);
   });
 
-  it('shows the lines, and writes nothing, with --dry-run', async () => {
+  it('only prints the lines with --dry-run', async () => {
     const answer = await adopting(seeing(found), '--dry-run');
     expect([read(), files()]).toEqual([plan, ['release.plan.yaml']]);
     expect(answer.document).toMatchObject({ dryRun: true, text: expect.stringContaining('API: { keep: true }') });
   });
 
-  it('leaves a file alone that was edited while it was planned', async () => {
+  it('does not overwrite a file edited during planning', async () => {
     const edited = `${plan}# mine\n`;
-    await expect(adopting(seeing(found, {}, () => write('release.plan.yaml', edited)))).rejects.toThrow(/was edited while/);
+    await expect(adopting(seeing(found, {}, () => write('release.plan.yaml', edited)))).rejects.toThrow(/changed during planning/);
     expect([read(), files()]).toEqual([edited, ['release.plan.yaml']]);
   });
 
-  it('names what no line can hold: an op that keeps nothing, a name the plan would fill in, a name that is masked', async () => {
+  it('warns about unsupported ops, keys with interpolation and masked keys', async () => {
     const answer = await adopting(
       seeing([
         drift('x#y=z', 'an item', 'http', 'list_item'),
@@ -256,12 +256,12 @@ describe('init with a plan file', () => {
     expect(read()).toBe(plan);
   });
 
-  it('passes on a plan that could not be made', async () => {
+  it('returns the error of a failed plan', async () => {
     const failed: Answer = { exit: 3, problem: { code: 'LOCK_HELD', message: 'held' }, document: {}, text: () => 'held' };
     expect(await adopting(async () => failed)).toMatchObject({ exit: 3, problem: { code: 'LOCK_HELD' } });
   });
 
-  it('stops at a plan file with a mistake before anything is looked at', async () => {
+  it('rejects an invalid plan file before planning', async () => {
     write('release.plan.yaml', plan.replace('op: env', 'op: envy'));
     await expect(initialize(typed(), { cwd }, noLook)).rejects.toBeInstanceOf(LockkeeperError);
   });

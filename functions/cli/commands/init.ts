@@ -33,21 +33,19 @@ export const initCommand: CommandHandler<InitInput> = (input, context) =>
     return runCommand('plan')(input, context);
   });
 
-/** What lies above the lines that init adds. */
-const remark = 'Found by `lockkeeper init`, and kept as it is.';
+const remark = 'Existing resources, adopted by `lockkeeper init`.';
 
 /**
- * Without a plan file: writes one for what the repository's files show. With one: makes a plan, and adds lines that keep what was found and
- * no plan manages (R0.3). Never overwrites; no provider and no secret is read for the former, and nothing but the plan for the latter.
- *
- * @throws LockkeeperError USAGE; what a plan throws.
+ * Without a plan file, creates one from the repository's files, offline. With one, runs a plan and appends lines for the unmanaged resources
+ * it finds.
+ * @throws LockkeeperError USAGE; errors from planning.
  */
 export async function initialize(invocation: InitInput, { cwd }: Pick<Surroundings, 'cwd'>, runPlan: RunPlan): Promise<Answer> {
   const ignore = missingIgnore(cwd, invocation.stateDir);
   const answer = existsSync(resolve(cwd, invocation.plan)) ? await adopt(invocation, cwd, runPlan) : start(invocation, cwd);
   if (ignore !== undefined && !invocation.dryRun) addIgnore(cwd, ignore);
   if (ignore === undefined) return answer;
-  const said = invocation.dryRun ? `+ .gitignore: ${ignore}` : `.gitignore has ${ignore} now.`;
+  const said = invocation.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
   return { ...answer, document: { ...answer.document, ignored: ignore }, text: (screen) => `${answer.text(screen)}${said}\n` };
 }
 
@@ -55,7 +53,7 @@ function start(invocation: InitInput, cwd: string): Answer {
   if ((invocation.adopt ?? []).length > 0)
     throw new LockkeeperError({
       code: 'USAGE',
-      message: `There is no ${invocation.plan} to add lines to.`,
+      message: `Cannot adopt resources: ${invocation.plan} does not exist.`,
       hint: 'Run `lockkeeper init` without --adopt first.',
     });
   const detected = detect(cwd);
@@ -94,15 +92,15 @@ function startText(
   const notes = stacks.warnings.map(({ message }) => `${paint('open', '?')} ${message}`);
   const seen = found.map(({ name, evidence }) => `${paint('done', '=')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}`);
   const others = unsupported.map(({ name, evidence, pointer }) => `${paint('open', '?')} ${name}: ${evidence.map((one) => plain(one)).join(', ')}. ${pointer}`);
-  const guess = assumed ? [`${paint('open', '?')} No provider was found: Neon and Vercel are a guess.`] : [];
+  const guess = assumed ? [`${paint('open', '?')} No provider detected. Using Neon and Vercel as examples.`] : [];
   const fill = todo.map(({ path, placeholder, hint }) => `${paint('open', '?')} Fill in ${path} (${placeholder}). ${hint}`);
   const next =
     roots.length > 0
       ? nextWithStacks
-      : `Next: ${todo.length > 0 ? 'fill that in, then ' : ''}\`lockkeeper validate\`, and \`lockkeeper apply --sim\` to try it where nothing is real.`;
-  const made = dryRun ? `${plan} would be:\n\n${text}` : `${paint('done', '+')} ${plan} is written.`;
+      : `Next: ${todo.length > 0 ? 'fill in the placeholders, then ' : ''}run \`lockkeeper validate\`. Try the plan against simulated providers with \`lockkeeper apply --sim\`.`;
+  const made = dryRun ? `Would create ${plan}:\n\n${text}` : `${paint('done', '+')} Created ${plan}.`;
   const said = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
-  // The file itself is shown as it would be written.
+  // Do not wrap the file's content.
   return `${[said([...seen, ...roots, ...others, ...guess]), dryRun ? made : said([made]), said([...notes, ...fill, next])].filter((part) => part !== '').join('\n')}\n`;
 }
 
@@ -111,7 +109,7 @@ async function adopt(invocation: InitInput, cwd: string, runPlan: RunPlan): Prom
   const seen = await runPlan();
   const report = seen.document as unknown as { environment?: string; drift?: readonly DriftItem[]; lines?: readonly LineReport[] };
   const { environment, drift, lines } = report;
-  // A plan that never came to look at anything has its problem and nothing else.
+  // The plan failed before reading any resource, so return its error.
   if (environment === undefined || drift === undefined || lines === undefined) return seen;
   const found = chosen(unmanagedIn({ drift, lines }), invocation.adopt ?? []);
   const ids = file.plan.lines.map(({ id }) => id);
@@ -137,13 +135,13 @@ function adopted({ plan, dryRun }: InitInput, taken: readonly Taken[], warnings:
     document: { created: false, path: plan, detected: null, added, warnings, ...(dryRun ? { dryRun: true, text } : {}) },
     text: (screen) => {
       const noted = findingsText(warnings, screen);
-      if (added.length === 0) return `${noted}${screen.paint('done', '=')} Nothing is there that ${plan} could take over; it stays as it is.\n`;
+      if (added.length === 0) return `${noted}${screen.paint('done', '=')} No resources to adopt. ${plan} is unchanged.\n`;
       const lines = added.map(
         ({ id, adapter, op, keys }) => `${screen.paint('done', '+')} ${id} (${adapter}.${op}): ${keys.map((key) => plain(key)).join(', ')}\n`,
       );
       const rest = dryRun
-        ? `${plan} would have this in addition:\n\n${text.replaceAll('\r', '')}\n`
-        : `${count(added.length, 'line')} with ${resources} added to ${plan}. Next: \`lockkeeper plan\` shows them, \`lockkeeper apply\` records them as adopted.\n`;
+        ? `Would add to ${plan}:\n\n${text.replaceAll('\r', '')}\n`
+        : `${count(added.length, 'line')} with ${resources} added to ${plan}. Review them with \`lockkeeper plan\`, then adopt them with \`lockkeeper apply\`.\n`;
       return `${noted}${lines.join('')}${rest}`;
     },
   };
@@ -151,25 +149,25 @@ function adopted({ plan, dryRun }: InitInput, taken: readonly Taken[], warnings:
 
 const unadoptable = ({ adapter, op, label }: Unmanaged): Problem => ({
   code: 'ADOPT_REQUIRED',
-  message: `${label} is not managed, and ${adapter}.${op} has no line that would keep it as it is.`,
-  hint: 'Write a line for it, or leave it alone.',
+  message: `${label} is unmanaged, and ${adapter}.${op} cannot generate a line for it.`,
+  hint: 'To manage it, add a line to the plan file manually.',
 });
 
 const notLooked = ({ id, status, problem }: LineReport): Problem[] =>
-  status === 'error' && problem ? [{ ...problem, message: `Line ${id} could not be looked at, nor what lies beside it: ${problem.message}` }] : [];
+  status === 'error' && problem ? [{ ...problem, message: `Could not check line ${id} for unmanaged resources: ${problem.message}` }] : [];
 
-/** What is written is read back first: every line that was there, and the new ones after them. */
+/** Checks that the edited file parses to the original lines followed by the new ones. */
 function judgeResult({ path, plan }: PlanFile, bytes: Buffer, taken: readonly Taken[]): void {
   const { plan: after, problems } = readPlan(bytes, path, registry);
   const wanted = [...plan.lines.map(({ id }) => id), ...taken.map(({ line }) => line.id)];
   const same = JSON.stringify(after?.lines.map(({ id }) => id)) === JSON.stringify(wanted);
   if (same && problems.length === 0) return;
   const names = taken.map(({ line }) => line.id).join(', ');
-  const message = `The lines ${names} cannot be added to ${path} without a mistake${problems[0] ? `: ${problems[0].message}` : ''}.`;
+  const message = `Adding the lines ${names} would make ${path} invalid${problems[0] ? `: ${problems[0].message}` : ''}.`;
   throw new LockkeeperError({
     code: 'USAGE',
     message,
-    hint: `Nothing was written. Name some of them with --adopt, or add by hand: ${taken.map(({ line }) => flowText(line)).join(' ')}`,
+    hint: `Nothing was written. Select fewer resources with --adopt, or add these manually: ${taken.map(({ line }) => flowText(line)).join(' ')}`,
   });
 }
 
@@ -181,10 +179,10 @@ function writeNew(path: string, text: string, name: string): void {
   }
 }
 
-/** Puts the new file in the old one's place at once, unless that was edited while the plan was made. */
+/** Replaces the file atomically, unless it was edited during planning. */
 function replace(cwd: string, { path, bytes }: PlanFile, after: Buffer): void {
   if (!readPlanBytes(cwd, path).equals(bytes))
-    throw new LockkeeperError({ code: 'USAGE', message: `${path} was edited while it was planned.`, hint: 'Nothing was written. Run the command again.' });
+    throw new LockkeeperError({ code: 'USAGE', message: `${path} changed during planning.`, hint: 'Nothing was written. Run the command again.' });
   const target = realpathSync(resolve(cwd, path));
   const beside = `${target}.${process.pid}`;
   writeFileSync(beside, after, { flag: 'wx' });

@@ -15,21 +15,21 @@ import { readCommand } from './view.ts';
 
 export const logCommand = readCommand<Input<'run'>>(log);
 
-/** What happened to a run, oldest first. @throws LockkeeperError NOT_FOUND, USAGE. */
+/** Lists a run's events, oldest first. @throws LockkeeperError NOT_FOUND, USAGE */
 export async function log({ store, repository, run: wanted }: View): Promise<Answer> {
-  if (wanted === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'Name the run.', hint: 'List the latest with `lockkeeper runs`.' });
+  if (wanted === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'A run id is required.', hint: 'List recent runs with `lockkeeper runs`.' });
   const run = listedRun(await findRun(store, repository.id, wanted));
   const [events, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);
   return {
     exit: 0,
     document: { ...run, events, stops },
-    text: ({ columns }) => wrapLines(`${[...runRows([run]), '', 'In UTC:', ...rowsOf(events, stops)].join('\n')}\n`, columns),
+    text: ({ columns }) => wrapLines(`${[...runRows([run]), '', 'Events (UTC):', ...rowsOf(events, stops)].join('\n')}\n`, columns),
   };
 }
 
-/** The events, and each stop where its round ends; in JSON it stands whole, with null where the plan made anew has not succeeded. */
+/** Lists the events, with each stale-plan record after the last event of its round. */
 function rowsOf(events: readonly RunEvent[], stops: readonly PlanStale[]): string[] {
-  const stopRow = (stop: PlanStale): string => `stop of round ${stop.round}: ${plain(stopText(stop, stop.round + 1))}`;
+  const stopRow = (stop: PlanStale): string => `round ${stop.round} stopped: ${plain(stopText(stop, stop.round + 1))}`;
   return events.flatMap((event, at) => {
     const next = events[at + 1]?.round ?? Number.POSITIVE_INFINITY;
     return [eventText(event), ...stops.filter(({ round }) => round >= event.round && round < next).map(stopRow)];

@@ -20,7 +20,7 @@ import { readCommand } from './view.ts';
 
 export const diffCommand = readCommand<Input<'digest' | 'other'>>(diffPlans);
 
-/** `show <digest>`: what an approval of that plan binds. @throws LockkeeperError as {@link findPlan} does. */
+/** Shows the changes that approving a plan would allow. @throws LockkeeperError as {@link findPlan} does. */
 export async function showPlan({ store, repository, digest = '', full, typed }: View): Promise<Answer> {
   const plan = await findPlan(store, repository.id, digest);
   const { document, questions, shown } = plan;
@@ -67,7 +67,7 @@ function diffsOf(store: View['store'], { digest, document }: PlanWithRequests): 
   );
 }
 
-/** `diff <digest> <digest>`: what the second plan would do otherwise. Differing is no failure. @throws LockkeeperError as {@link findPlan} does. */
+/** Compares two plans. Exits with 0 even if they differ. @throws LockkeeperError as {@link findPlan} does. */
 export async function diffPlans({ store, repository, digest = '', other = '' }: View): Promise<Answer> {
   const [earlier, later] = await Promise.all([findPlan(store, repository.id, digest), findPlan(store, repository.id, other)]);
   const found = comparePlans(earlier.document, later.document);
@@ -82,7 +82,7 @@ const namesOf = ({ digest, document }: PlanWithRequests) => ({ digest, effectsDi
 
 const verbs = { approve: 'approved', reject: 'rejected' } as const;
 
-/** Of each question about a plan that is closed: who answered it how, and where its run stands. */
+/** Describes the decisions and run status of each closed approval request, keyed by `<run>#<q>`. */
 async function whatCameOf({ table }: View['store'], { digest, questions }: PlanWithRequests): Promise<ReadonlyMap<string, string>> {
   const closed = questions.filter(({ state }) => state === 'closed');
   const told = await Promise.all(
@@ -90,7 +90,7 @@ async function whatCameOf({ table }: View['store'], { digest, questions }: PlanW
       const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);
       const answers = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
       const isLast = run?.question?.q === q;
-      const state = run === undefined ? [] : isLast ? [`its run is ${run.outcome ?? run.phase}`] : ['its run asked again'];
+      const state = run === undefined ? [] : isLast ? [`its run is ${run.outcome ?? run.phase}`] : ['its run requested approval again'];
       return [`${id}#${q}`, [answers.join(', ') || 'closed', ...state].join('; ')];
     }),
   );

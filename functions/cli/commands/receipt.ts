@@ -20,7 +20,7 @@ export const receiptCommand: CommandHandler<Input<never, 'run'>> = (input, conte
     ? context.backend.readScope(input, ({ store }, scope) => latestReceipt(store, scope, input))
     : readCommand(receiptOfRun)(input, context);
 
-/** What a run reported. @throws LockkeeperError NOT_FOUND, USAGE; RECEIPT_CORRUPT, RECEIPT_VERSION. */
+/** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT, RECEIPT_VERSION */
 export async function receiptOfRun({ store, repository, run, typed }: View): Promise<Answer> {
   const report = await reportOfRun(store, await findRun(store, repository.id, run ?? ''));
   const { environment, scope } = report;
@@ -35,8 +35,8 @@ export async function receiptOfRun({ store, repository, run, typed }: View): Pro
 export async function latestReceipt(store: Store, { environment, scope, path }: ScopePlace, typed: Typed): Promise<Answer> {
   const chain = await verifyChain(store.objects, path);
   if (!chain) {
-    const message = `Nothing was applied in ${environment}, scope ${scope}, yet.`;
-    throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'A plan leaves no receipt: name its run, as in `lockkeeper receipt <run>`.' });
+    const message = `No receipt found: nothing has been applied in ${environment}, scope ${scope}.`;
+    throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'To see the report of a plan run, use `lockkeeper receipt <run>`.' });
   }
   const problem = problemOf(chain);
   const { links } = chain;
@@ -46,7 +46,7 @@ export async function latestReceipt(store: Store, { environment, scope, path }: 
     ...(problem ? { problem } : {}),
     document: { environment, scope, receipt: latest, chain: { links, holds: chain.broken === undefined } },
     text: (screen) =>
-      `${renderTerminal(reportAsTyped(latest, typed), screen)}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} The chain of ${count(links, 'receipt')} holds.`}\n`,
+      `${renderTerminal(reportAsTyped(latest, typed), screen)}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} Verified the chain of ${count(links, 'receipt')}.`}\n`,
   };
 }
 

@@ -22,7 +22,7 @@ import { readCommand } from './view.ts';
 
 export const runsCommand = readCommand<Input>(runs);
 
-/** One run, as it is listed. `status` is null while it is at work. */
+/** A row of `runs`. `status` is null while the run is in progress. */
 export interface ListedRun {
   readonly run: string;
   readonly kind: string;
@@ -32,9 +32,9 @@ export interface ListedRun {
   readonly phase: string;
   readonly status: string | null;
   readonly startedAt: string;
-  /** The run whose creations it removes. */
+  /** The id of the run that this run undoes. */
   readonly undoes?: string;
-  /** The plan it has put to people last. */
+  /** The plan for which the run last requested approval. */
   readonly digest?: string;
 }
 
@@ -51,14 +51,14 @@ export const listedRun = ({ id, kind, intent, options, environment, scope, commi
   ...(question ? { digest: question.digest } : {}),
 });
 
-/** The newest scan of each plan and environment: of the others there are many, and each says what the next one says. */
+/** Scans are frequent and repetitive, so only the latest per plan and environment is listed. */
 const newestScans = async ({ store, repository }: View): Promise<ListedRun[]> => {
   const scans = await latestScans(store, repository.id);
   const newest = new Map(scans.toReversed().map((run) => [JSON.stringify([run.plan.name, run.environment]), listedRun(run)]));
   return [...newest.values()].sort((a, b) => (a.startedAt > b.startedAt ? -1 : 1));
 };
 
-/** What waits for an answer, what is frozen, and the latest runs of the repository, newest first; of its scans the newest of each kind. */
+/** Lists pending approvals, freezes, recent runs and the latest drift scans. */
 export async function runs(view: View): Promise<Answer> {
   const { store, repository, typed } = view;
   const latest = await latestRuns(store, repository.id);
@@ -72,7 +72,7 @@ export async function runs(view: View): Promise<Answer> {
   );
   const unshown = issueItemOf(await store.table.get(issueKey(repository.id)))?.problem;
   const scans = await newestScans(view);
-  const scanned = scans.length === 0 ? [] : ['', 'Newest scans of drift:', ...runRows(scans)];
+  const scanned = scans.length === 0 ? [] : ['', 'Latest drift scans:', ...runRows(scans)];
   return {
     exit: 0,
     document: {
@@ -91,24 +91,18 @@ export async function runs(view: View): Promise<Answer> {
   };
 }
 
-/** The dashboard cannot say of itself that nobody can see it. */
+/** A failure to update the dashboard cannot be shown on the dashboard, so it is shown here. */
 const unshownTexts = (problem: IssueItem['problem']): string[] =>
-  problem === undefined ? [] : [`The dashboard issue cannot be written since ${formatUtc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
+  problem === undefined ? [] : [`Updates to the dashboard issue have failed since ${formatUtc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
 
 const rowsOf = (listed: readonly ListedRun[]): string[] =>
-  listed.length === 0
-    ? ['No run has been started here yet.']
-    : ['Runs, newest first: when it began (UTC), run, kind, status, where, commit, plan it asked about', ...runRows(listed)];
+  listed.length === 0 ? ['No runs yet.'] : ['Recent runs (start in UTC, run, kind, status, scope, commit, plan):', ...runRows(listed)];
 
-/** The questions as they are listed, each with the freeze that keeps it. */
+/** Adds the blocking freeze, if any, to each pending approval. */
 export const listedQuestions = (store: FreezePorts, open: readonly PendingApproval[]): Promise<ListedQuestion[]> =>
   Promise.all(open.map(async (one) => listedQuestion(one, await frozenNow(store, one.run))));
 
-/**
- * What the runs that wait, wait for, one row each: the step with what to type when it is done, or the event. A question has its own place.
- *
- * @throws LockkeeperError as {@link reportOfRun} does, but for a run without a report.
- */
+/** Lists the manual steps and events that runs are waiting for. Approvals are listed separately. */
 export async function waitingTexts(store: Store, waiting: readonly Run[], typed: Typed): Promise<string[]> {
   const rows = await Promise.all(
     waiting
@@ -120,21 +114,20 @@ export async function waitingTexts(store: Store, waiting: readonly Run[], typed:
           .flatMap((line) => [`  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${awaitedOf(line)}`, ...confirmOf(line)]);
       }),
   );
-  return rows.flat().length === 0 ? [] : ['Waits:', ...rows.flat(), ''];
+  return rows.flat().length === 0 ? [] : ['Waiting:', ...rows.flat(), ''];
 }
 
-/** What to type when it is done, on a row of its own. */
 const confirmOf = ({ manual }: LineReport): string[] => (manual?.confirm === undefined ? [] : [`      ${plain(manual.confirm)}`]);
 
 function awaitedOf({ manual, waitingFor, waitingOn }: LineReport): string {
   if (manual) return plain(manual.title);
-  return plain(waitingFor ?? (waitingOn === undefined ? 'more to come' : `line ${waitingOn}`));
+  return plain(waitingFor ?? (waitingOn === undefined ? 'an event' : `line ${waitingOn}`));
 }
 
-/** Columns of a kind at least, so that lists of one kind stand below each other. */
+/** Keeps the columns of separate lists aligned. */
 const shortestKind = 7;
 
-/** One row a run, in columns: `2026-01-05 09:00  3f2a9c81e4d0  apply    complete  preview/pr-7     4b7c1e0  9c56cc51b374`. */
+/** Formats runs as aligned rows: `2026-01-05 09:00  3f2a9c81e4d0  apply    complete  preview/pr-7     4b7c1e0  9c56cc51b374`. */
 export function runRows(runs: readonly ListedRun[]): string[] {
   const rows = runs.map(({ run, kind, undoes, environment, scope, commit, phase, status, startedAt, digest }) => [
     startedAt.slice(0, 16).replace('T', ' '),

@@ -29,7 +29,6 @@ export const showCommand: CommandHandler<Input<never, 'digest' | 'full'>> = (inp
     ? context.backend.readScope(input, ({ store }, scope) => show(store, scope, input, declaredIn(context.cwd, input.plan).declared))
     : readCommand(showPlan)(input, context);
 
-/** One managed resource, as it is listed. */
 interface Managed {
   readonly line: string;
   readonly resource: string;
@@ -41,11 +40,7 @@ interface Managed {
   readonly cleanAt: string | null;
 }
 
-/**
- * What the scope manages now, who is at work in it, and which of its runs are open.
- *
- * @param declared environments of the plan file at hand. @throws LockkeeperError ENV_UNKNOWN of a name that neither it nor any run knows.
- */
+/** Shows a scope's resources, lease and open runs. @throws LockkeeperError ENV_UNKNOWN if the environment has no state and is not in `declared`. */
 export async function show(store: Store, place: ScopePlace, typed: Typed, declared?: readonly string[]): Promise<Answer> {
   const [ledger, lease, head, open, asked, frozen] = await Promise.all([
     readLedger(store.table, place.key),
@@ -84,8 +79,8 @@ export async function show(store: Store, place: ScopePlace, typed: Typed, declar
           ...freezeTexts(frozen ? [frozen] : [], screen),
           ...waits,
           lock
-            ? `Run ${lock.holder.slice(0, 12)} holds the lease since ${formatUtc(lock.acquiredAt)}, until ${formatUtc(lock.expiresAt)} at the latest.`
-            : 'Nobody holds the lease.',
+            ? `Run ${lock.holder.slice(0, 12)} holds the lease (acquired ${formatUtc(lock.acquiredAt)}, expires ${formatUtc(lock.expiresAt)}).`
+            : 'No run holds the lease.',
           ...(head?.tombstone ? [`The scope was destroyed at ${formatUtc(head.tombstone.at)}.`] : []),
           ...(all.length > 0 ? ['', 'Open runs:', ...runRows(all).map((row) => `  ${row}`)] : []),
           '',
@@ -107,14 +102,14 @@ function managedOf({ line }: LedgerLine, entry: Entry): Managed {
   return { line, resource: `${adapter}.${op}`, key, id, label, origin, orphan: entry.orphan === true, cleanAt };
 }
 
-/** Each line of the plan once, with what it manages below it. */
+/** Groups the resources by line. */
 function managedTexts(managed: readonly Managed[], { paint }: Screen): string[] {
   const width = Math.min(40, Math.max(0, ...managed.map(({ line }) => plain(line).length)));
   const lines = Map.groupBy(managed, ({ line }) => line);
   return [...lines].flatMap(([line, entries]) => [
     `${paint('done', '=')} ${plain(line).padEnd(width)}  ${plain(entries[0]?.resource ?? '')}`,
     ...entries.map(({ label, id, origin, orphan }) => {
-      const marks = [...(origin === 'created' ? [] : [origin]), ...(orphan ? ['no line wants it any more'] : [])].join(', ');
+      const marks = [...(origin === 'created' ? [] : [origin]), ...(orphan ? ['orphaned'] : [])].join(', ');
       return `    ${plain(label)}${id === null ? '' : `  ${paint('same', plain(id))}`}${marks === '' ? '' : `  ${paint('open', marks)}`}`;
     }),
   ]);

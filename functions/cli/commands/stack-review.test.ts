@@ -1,4 +1,4 @@
-/** What people can read of a stack's run: the diff, errors, the lock's holder, and a state that was not saved. */
+/** Reviewing a stack's run: the diff, errors, the lock's holder and unsaved state. */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -49,7 +49,7 @@ async function deliverUntil({ bench }: StackBench, reached: () => boolean): Prom
   }
 }
 
-/** Runs a story undisturbed, then with a crash and a lost answer at each call that writes something matching `written`. */
+/** Runs a scenario normally, then with a crash and a lost response at each write that matches `written`. */
 async function withFaults(written: RegExp, story: (self: StackBench) => Promise<void>): Promise<void> {
   const first = openStackBench();
   const { memory, bucket, fates } = first.bench;
@@ -95,7 +95,7 @@ describe('the complete diff', () => {
   }
   const full = (self: StackBench, run: Run): Promise<string> => cli(self, run, 'show', approvalRequestOf(run).digest.slice(0, 12), '--full');
 
-  test('is printed masked and stored encrypted, despite a crash or a lost answer', () =>
+  test('is printed masked and stored encrypted, despite a crash or a lost response', () =>
     withFaults(/DIFF#|words\//, async (self) => {
       expect(await full(self, await awaiting(self))).toContain('\n      ~ cidr = "10.0.0.1" [REDACTED] \\u001b[2J\n');
       expect(everythingStored(self)).not.toMatch(/10\.0\.0\.1|CANARY/);
@@ -160,7 +160,7 @@ describe('a state that the tool could not save', () => {
     await expect(cli(self, run, 'unsaved-state', run.id, 'other', '-o', file)).rejects.toThrow('no unsaved state');
   }
 
-  test('is kept encrypted and retrieved whole, despite a crash or a lost answer', () =>
+  test('is stored encrypted and retrieved intact, despite a crash or a lost response', () =>
     withFaults(/UNSAVED#|unsaved-state\//, async (self) => {
       self.instead = () => unsaved('apply-failed');
       const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
@@ -206,7 +206,7 @@ test('the check and the terminal name the lock’s holder while the line waits, 
   await expect(
     untilRest(sessions, id, { progress: { show: (step) => seen.abort(step), clear: () => undefined }, signal: seen.signal, everyMs: 0 }),
   ).rejects.toThrow(Interrupted);
-  expect(seen.signal.reason).toContain('Line net is waiting: the tool’s lock is held by ada');
+  expect(seen.signal.reason).toContain('Line net is waiting: the state lock is held by ada');
 
   self.lock = { who: 'kim' };
   await deliverUntil(self, () => check()?.summary.includes('held by kim') === true);

@@ -10,13 +10,12 @@ import { readCommand } from './view.ts';
 export const toolOutputCommand = readCommand<Input<'run' | 'other'>>(words);
 
 /**
- * `tool-output`, and its alias `words`: what a line's tool printed last and the diff of its plan, with known secrets masked. It takes access to both
- * the table and the bucket, because a tool prints values that nobody knows to be secret.
- *
- * @throws LockkeeperError NOT_FOUND, USAGE; SEAL_UNREADABLE.
+ * Shows the end of a line's tool output and its diff, with known secrets masked. Output can hold unknown secrets, so decrypting it needs
+ * access to both the table and the bucket.
+ * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE
  */
 export async function words({ store, repository, run: wanted, other: line }: View): Promise<Answer> {
-  if (wanted === undefined || line === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'Name the run and one of its lines.' });
+  if (wanted === undefined || line === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'A run id and a line id are required.' });
   const run = await findRun(store, repository.id, wanted);
   const found = await readRunLine(store.table, run.id, line);
   const kept = [found?.result?.stack, found?.applied?.stack].find((stack) => stack?.words ?? stack?.diff);

@@ -25,34 +25,34 @@ const said = (answer: Answer): string => answer.text({ paint: painter(false), co
 const policy = (text: string, name = 'lockkeeper.yaml') => writeFileSync(join(cwd, name), text);
 
 describe('lockkeeper validate', () => {
-  it('says nothing of a policy where there is none', () => {
+  it('does not mention a policy if there is none', () => {
     expect(asked()).toMatchObject({ exit: 0 });
     expect(said(asked())).not.toContain('lockkeeper.yaml');
   });
 
-  it('finds the policy beside the plan valid', () => {
+  it('accepts a valid policy', () => {
     policy('version: 1\n');
     expect(asked()).toMatchObject({ exit: 0, document: { policy: 'lockkeeper.yaml', problems: [], warnings: [] } });
     expect(said(asked())).toContain('= lockkeeper.yaml is valid.\n');
   });
 
-  it('tells a mistake in the policy with its place, before it stops every run from the default branch', () => {
+  it('reports a policy error with its position', () => {
     policy('version: 1\nevents:\n  push: [prodction]\n');
     const answer = asked();
     expect(answer).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', at: { file: 'lockkeeper.yaml', line: 3, column: 10 } } });
     expect(said(answer)).toContain('lockkeeper.yaml:3:10 POLICY_INVALID');
-    expect(said(answer)).toMatch(/\n1 mistake in lockkeeper\.yaml\.\n$/);
+    expect(said(answer)).toMatch(/\n1 error in lockkeeper\.yaml\.\n$/);
   });
 
-  it('tells mistakes of both files at once', () => {
+  it('reports the errors of both files together', () => {
     policy('version: 2\n');
     writeFileSync(join(cwd, 'release.plan.yaml'), plan.replace('neon, op', 'neom, op'));
-    expect(said(asked())).toMatch(/\n1 mistake in release\.plan\.yaml, 1 mistake in lockkeeper\.yaml\.\n$/);
+    expect(said(asked())).toMatch(/\n1 error in release\.plan\.yaml, 1 error in lockkeeper\.yaml\.\n$/);
   });
 
   it.each([
     ['an adapter nobody knows', 'providers: { vercell: [{ project: p }] }', 'there is no adapter `vercell`'],
-    ['approvers nobody asks', 'approvers: [{ github: ada }]', 'is not protected, so these approvers decide nothing'],
+    ['unused approvers', 'approvers: [{ github: ada }]', 'has no effect because `staging` is not protected'],
   ])('warns of %s', (_, line, says) => {
     policy(`version: 1\nenvironments:\n  staging:\n    ${line}\n`);
     const answer = asked();
@@ -61,7 +61,7 @@ describe('lockkeeper validate', () => {
     expect(said(answer)).toContain(says);
   });
 
-  it('warns of attributes that no line has under that name, and of lines that this plan does not have', () => {
+  it('warns about unknown attributes and lines', () => {
     policy(
       'version: 1\nenvironments:\n  preview:\n    drift: { show: ["vercel.evn#values.A", "aws_instance#tags"], ignore: [{ line: variabels, reason: r }], lines: [dbb] }\n',
     );
@@ -69,13 +69,13 @@ describe('lockkeeper validate', () => {
     expect(answer.exit).toBe(0);
     const said = (answer.document['warnings'] as { message: string }[]).map(({ message }) => message);
     expect(said).toEqual([
-      expect.stringMatching(/no line makes a `vercel.evn`.*did you mean `vercel.env`/),
-      expect.stringMatching(/`drift.lines` of preview names `dbb`, and the plan has no such line there/),
-      expect.stringMatching(/`drift.ignore` of preview names `variabels`/),
+      expect.stringMatching(/unknown resource type `vercel.evn`.*did you mean `vercel.env`/),
+      expect.stringMatching(/`drift.lines` for preview refers to `dbb`, which is not a line in that environment/),
+      expect.stringMatching(/`drift.ignore` for preview refers to `variabels`/),
     ]);
   });
 
-  it('refuses a policy under a name that nothing reads, and one that is a folder', () => {
+  it('rejects a misnamed policy file, and one that is a folder', () => {
     policy('version: 1\n', 'lockkeeper.yml');
     expect(asked()).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', message: expect.stringContaining('rename it') } });
     mkdirSync(join(cwd, 'lockkeeper.yaml'));

@@ -15,15 +15,14 @@ import type { Selector } from '../model/input.ts';
 import type { Answer } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
 
-/** How many lines run in an environment. */
 interface Checked {
   readonly name: string;
   readonly lines: number;
 }
 
 /**
- * Judges the plan file in the environment given, else in each it knows, and the policy file of the folder where there is one: what is
- * wrong with that would stop every run once it is on the default branch. Neither git nor anything outside the files is asked.
+ * Validates the plan file for `--env`, or for every declared environment. Also validates lockkeeper.yaml, because an invalid policy blocks all
+ * runs once merged. Reads only those two files.
  */
 export function validate(invocation: Selector, { cwd }: Pick<Surroundings, 'cwd'>): Answer {
   const read = readPlan(readPlanBytes(cwd, invocation.plan), invocation.plan, registry);
@@ -52,7 +51,7 @@ export function validate(invocation: Selector, { cwd }: Pick<Surroundings, 'cwd'
   };
 }
 
-/** Lines that policy names and this plan does not have, in any of the environments that were judged. */
+/** Warns about lines that the policy names but the plan lacks. */
 const unknownThere = ({ lines }: Plan, policy: Policy, environments: readonly Checked[]): Problem[] =>
   environments.flatMap(({ name }) =>
     unknownLineWarnings(
@@ -63,7 +62,7 @@ const unknownThere = ({ lines }: Plan, policy: Policy, environments: readonly Ch
   );
 
 const mistakesIn = ({ length }: readonly Problem[], file: string): string | undefined =>
-  length === 0 ? undefined : `${count(length, 'mistake')} in ${plain(file)}`;
+  length === 0 ? undefined : `${count(length, 'error')} in ${plain(file)}`;
 
 function judged(plan: Plan, invocation: Selector): { environments: Checked[]; problems: Problem[] } {
   const environments: Checked[] = [];
@@ -79,7 +78,7 @@ function judged(plan: Plan, invocation: Selector): { environments: Checked[]; pr
   return { environments, problems: [...problems.values()] };
 }
 
-/** A release that has a value for every variable: what a plan says in a pull request is judged wherever it is checked. */
+/** Gives every `ctx` variable a value, so that a plan for pull requests can be validated anywhere. */
 function anyRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Selector): ReleaseContext {
   return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
 }

@@ -6,7 +6,7 @@ import { answerOfWithdrawal } from './withdraw.ts';
 const screen = { paint: painter(false), colour: false, width: 80 };
 const typed = { sim: true, local: false, stateDir: '.lockkeeper' };
 
-it('whoever took their answer back is told so, and not that it is recorded, although the run has yet to hear of it', () => {
+it('shows the withdrawal before the run has processed it', () => {
   const digest = 'ab'.repeat(32);
   const report = reportOf({
     status: 'awaiting',
@@ -17,12 +17,12 @@ it('whoever took their answer back is told so, and not that it is recorded, alth
   const { exit, problem, text } = answerOfWithdrawal(report, typed, 'kim');
   expect({ exit, problem }).toEqual({ exit: 0, problem: undefined });
   const said = text(screen);
-  expect(said).toMatch(/^You took back your answer to plan abababababab\. The question stays open until 2026-01-05 12:00 UTC; nothing is written\./);
+  expect(said).toMatch(/^Withdrew your decision on plan abababababab\. The approval request stays open until 2026-01-05 12:00 UTC\./);
   expect(said).toContain('lockkeeper approve abababababab --sim');
-  expect(said).not.toMatch(/is recorded|Approved/);
+  expect(said).not.toMatch(/Approved(,| by)/);
 });
 
-it('what others approved stands', () => {
+it('keeps other users’ approvals', () => {
   const question = { digest: 'ab'.repeat(32), expiresAt: '2026-01-05T12:00:00.000Z', required: 2, approvedBy: ['Kim', 'ada'] };
   const { text } = answerOfWithdrawal(reportOf({ status: 'awaiting', question }), typed, 'kim');
   expect(text(screen)).toContain('Approved 1 of 2 (ada)');

@@ -16,17 +16,13 @@ export const withdrawCommand: CommandHandler<Input<'digest'>> = (input, { backen
     return answerOfWithdrawal(await reportOfRun(writer.store, run), input, writer.user.name);
   });
 
-/**
- * That the question is open is what was asked for. The run may have yet to hear of it: whoever took their answer back is not counted any more.
- *
- * @param name whose answer it was.
- */
+/** Succeeds if the approval request is still open. Removes `name` from the approvers, because the run may not have processed the withdrawal yet. */
 export function answerOfWithdrawal(asked: RunReport, typed: Typed, name: string): Answer {
   if (asked.status !== 'awaiting' || !asked.question) return runAnswer(asked, typed);
   const { approvedBy = [], ...question } = asked.question;
   const others = approvedBy.filter((one) => one.toLowerCase() !== name.toLowerCase());
   const report = { ...asked, question: { ...question, ...(others.length > 0 && { approvedBy: others }) } };
   const { problem: _problem, text, ...open } = runAnswer(report, typed);
-  const said = `You took back your answer to plan ${shortDigest(question.digest)}. The question stays open until ${formatUtc(question.expiresAt)}; nothing is written.`;
+  const said = `Withdrew your decision on plan ${shortDigest(question.digest)}. The approval request stays open until ${formatUtc(question.expiresAt)}.`;
   return { ...open, exit: 0, text: (screen) => `${wrapLines(said, screen.columns)}\n\n${text(screen)}` };
 }

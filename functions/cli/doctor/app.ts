@@ -5,9 +5,9 @@ import type { Delivery } from '../../../shared/ports/code-host.ts';
 import { type Finding, fine, noted, wrong } from './finding.ts';
 import { entriesOf } from './stack.ts';
 
-const settings = 'the App’s settings at GitHub';
+const settings = 'the GitHub App’s settings';
 
-/** What the stack serves: where, whom (the allow-list), and since when it is asked what GitHub sent. */
+/** `list` is the repository allow-list. */
 export interface Served {
   readonly webhookUrl: string;
   readonly list: string;
@@ -17,7 +17,7 @@ export interface Served {
 
 const DAY_MS = 86_400_000;
 
-/** Whether GitHub knows the App, lets it do what is called, tells it what is listened for, and sends it here. */
+/** Checks the GitHub App's credentials, permissions, events, webhook, installations and recent deliveries. */
 export async function appFindings(app: GithubApp, { webhookUrl, list, now }: Served): Promise<Finding[]> {
   let known: AppDescription;
   try {
@@ -27,14 +27,14 @@ export async function appFindings(app: GithubApp, { webhookUrl, list, now }: Ser
     return [
       wrong(
         'GitHub App',
-        'GitHub does not take its id and private key together',
+        'GitHub rejected the App id or private key',
         `Generate a new private key in ${settings} and put it into the secret, with the App’s id.`,
       ),
     ];
   }
   const installations = await app.installations();
   return [
-    fine('GitHub App', `${known.slug} is known to GitHub`),
+    fine('GitHub App', `authenticated as ${known.slug}`),
     permissionFinding(known),
     eventFinding(known),
     hookFinding(await app.hook(), webhookUrl),
@@ -90,62 +90,68 @@ function eventFinding({ events }: AppDescription): Finding {
 
 function hookFinding({ url, content_type: type, insecure_ssl: insecure, secret }: HookDescription, webhookUrl: string): Finding {
   const check = 'GitHub App webhook';
-  if (url !== webhookUrl) return wrong(check, url ? `GitHub sends to ${url}` : 'it has no address', `Set the webhook’s URL to ${webhookUrl} in ${settings}.`);
+  if (url !== webhookUrl) return wrong(check, url ? `GitHub sends to ${url}` : 'no URL is set', `Set the webhook’s URL to ${webhookUrl} in ${settings}.`);
   if (type !== 'json') return wrong(check, `its content type is ${type ?? 'not set'}`, `Set it to application/json in ${settings}.`);
-  if (!secret) return wrong(check, 'it has no secret', `Copy the webhook secret of the stack into ${settings}.`);
+  if (!secret) return wrong(check, 'no secret is set', `Copy Lockkeeper’s webhook secret into ${settings}.`);
   if (insecure !== '0') return wrong(check, 'SSL verification is off', `Turn it on in ${settings}.`);
-  return fine(check, 'GitHub sends JSON here, signed');
+  return fine(check, 'GitHub sends signed JSON to this installation');
 }
 
-/** What an installation was granted: new permissions lie still until the owner accepts them. */
+/** New App permissions take effect only after each account's owner accepts them. */
 function installationFindings(installations: readonly Installation[], known: AppDescription, list: string): Finding[] {
   const found = installationFinding(installations, known);
   return found.ok ? [found, servedFinding(installations.map(named), list)] : [found];
 }
 
-const named = (one: Installation): string => one.account?.login ?? 'an account without a name';
+const named = (one: Installation): string => one.account?.login ?? 'an unnamed account';
 
-/** The list and the installations, held against each other by owner: GitHub tells of no installation which repositories it is for. */
+/** Compares the allow-list with the App's installations by owner, because GitHub's list does not include their repositories. */
 function servedFinding(installed: readonly string[], list: string): Finding {
   const check = 'GitHub App and Repositories';
   const entries = entriesOf(list);
   const owners = [...new Set(entries.filter((entry) => entry.includes('/')).map((entry) => entry.split('/')[0]?.toLowerCase() ?? ''))];
   const logins = installed.map((login) => login.toLowerCase());
   const absent = owners.filter((owner) => !logins.includes(owner));
-  if (absent.length > 0) return wrong(check, `the list names ${absent.join(', ')}, where the App is not installed`, 'Install it there, or correct the list.');
+  if (absent.length > 0)
+    return wrong(
+      check,
+      `the allow-list includes ${absent.join(', ')}, where the App is not installed`,
+      'Install the App there, or correct the Repositories parameter.',
+    );
   const open = entries.some((entry) => entry === '*' || /^\d+$/.test(entry));
   const unserved = open ? [] : installed.filter((login) => !owners.includes(login.toLowerCase()));
-  if (unserved.length === 0) return fine(check, 'every owner on the list has installed it');
+  if (unserved.length === 0) return fine(check, 'every owner on the allow-list has installed the App');
   return noted(
     check,
-    `installed by ${unserved.join(', ')}, who is not on the list and is refused with 403`,
-    'Add them to the parameter Repositories, or leave it.',
+    `installed by ${unserved.join(', ')}, whose webhooks get a 403 because they are not on the allow-list`,
+    'To allow them, add them to the Repositories parameter.',
   );
 }
 
-/** What the webhook answered GitHub within a day. The newest answer tells how it is now. */
+/** Checks the last day's webhook deliveries. Only a failure of the latest one fails the check. */
 function deliveryFinding(deliveries: readonly Delivery[]): Finding {
   const check = 'GitHub App deliveries';
   const [newest] = deliveries;
-  if (newest === undefined) return fine(check, 'GitHub has sent nothing for a day');
+  if (newest === undefined) return fine(check, 'no deliveries in the last 24 hours');
   const failed = deliveries.filter(({ status }) => !isTaken(status));
-  const counted = `${failed.length} of ${deliveries.length} within a day were not taken`;
-  if (!isTaken(newest.status)) return wrong(check, `${counted}, the newest was answered ${newest.status || 'not at all'}`, remedyOf(newest.status));
-  if (failed.length === 0) return fine(check, `${deliveries.length} within a day, all taken`);
-  return noted(check, `${counted}; the newest was`, 'Nothing to do: the schedule asks for lost ones again.');
+  const counted = `${failed.length} of ${deliveries.length} failed in the last 24 hours`;
+  if (!isTaken(newest.status)) return wrong(check, `${counted}; the latest got ${newest.status || 'no response'}`, remedyOf(newest.status));
+  if (failed.length === 0) return fine(check, `${deliveries.length} in the last 24 hours, all accepted`);
+  return noted(check, `${counted}; the latest succeeded`, 'No action needed: Lockkeeper requests redelivery automatically.');
 }
 
 const isTaken = (status: number): boolean => status >= 200 && status < 300;
 
 function remedyOf(status: number): string {
-  if (status === 401) return `Copy the webhook secret of the stack into ${settings} again: it is another one there.`;
-  if (status === 403) return 'Add the repository to the parameter Repositories: it is not on the list.';
-  return `Look at the log of the webhook function, and at Recent Deliveries in ${settings}.`;
+  if (status === 401) return `The webhook secrets differ. Copy Lockkeeper’s webhook secret into ${settings} again.`;
+  if (status === 403) return 'Add the repository to the Repositories parameter.';
+  return `Check the webhook function’s log, and Recent Deliveries in ${settings}.`;
 }
 
 function installationFinding(installations: readonly Installation[], known: AppDescription): Finding {
   const check = 'GitHub App installations';
-  if (installations.length === 0) return wrong(check, 'it is installed nowhere', `Install ${known.slug} in the repositories that shall use it.`);
+  if (installations.length === 0)
+    return wrong(check, 'the App is not installed on any account', `Install ${known.slug} on the repositories that will use Lockkeeper.`);
   const suspended = installations.filter((one) => one.suspended_at);
   if (suspended.length > 0) return wrong(check, `suspended by ${suspended.map(named).join(', ')}`, 'Ask its owner to lift the suspension.');
   const behind = installations.filter(

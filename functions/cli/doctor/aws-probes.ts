@@ -20,14 +20,14 @@ import { webhookAddress } from '../backends/remote/webhook-address.ts';
 import { readBuildQuota } from './build-quota.ts';
 import type { Probes } from './probes.ts';
 
-/** GitHub gives up on a delivery after as long. */
+/** Matches GitHub's webhook delivery timeout. */
 const KNOCK_TIMEOUT_MS = 10_000;
 
 export interface AwsProbes extends Probes {
   close(): void;
 }
 
-/** The probes, under the credentials and region the AWS tools of the caller use. Every secret value is masked from then on. */
+/** Creates the probes with the caller's AWS credentials and region. Every secret they read is registered for masking. */
 export function awsProbes(environment: Environment, redactor: Redactor): AwsProbes {
   const settings = callersSettings(environment);
   const clients = {
@@ -71,7 +71,7 @@ async function describe(client: CloudFormationClient, StackName: string): Promis
     const parameters = (stack.Parameters ?? []).map(({ ParameterKey, ParameterValue }) => [String(ParameterKey), String(ParameterValue)]);
     return { status: String(stack.StackStatus), outputs: Object.fromEntries(outputs), parameters: Object.fromEntries(parameters) };
   } catch (error) {
-    // CloudFormation has no error of its own for a stack that is not there: this is ValidationError, as for a name it does not take.
+    // CloudFormation reports both a missing stack and an invalid name as ValidationError.
     if (error instanceof Error && error.name === 'ValidationError') return undefined;
     throw error;
   }

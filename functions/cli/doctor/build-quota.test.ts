@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { scriptedEndpoint } from '../../../test/contract/scripted-endpoint.ts';
 import { buildQuotaFinding, readBuildQuota } from './build-quota.ts';
 
-/** Service Quotas gives these answers in turn: a value, or the name of an exception. */
+/** Service Quotas gives these responses in turn: a value, or the name of an exception. */
 async function checkWith(...answers: (number | string)[]) {
   const endpoint = await scriptedEndpoint(() => {
     const next = answers.shift();

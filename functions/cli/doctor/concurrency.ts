@@ -14,7 +14,7 @@ export function concurrencyFinding(quota: number, parameters: Readonly<Record<st
   const lines = Math.max(LEAST, quota - HEADROOM - control);
   return noted(
     'concurrency',
-    `${says} and the stack uses up to ${needed}: Lambda will throttle large runs and webhooks`,
+    `${says} and Lockkeeper uses up to ${needed}: Lambda will throttle large runs and webhooks`,
     `Raise “Concurrent executions” in Service Quotas, or run \`npx cdk deploy --parameters ControlConcurrency=${control} --parameters LineConcurrency=${lines}\`.`,
   );
 }

@@ -18,7 +18,7 @@ const cliUrl = 'https://a1b2c3d4.execute-api.eu-central-1.amazonaws.com/cli';
 const refusalAt = (url: string): number => (url.startsWith(cliUrl) ? 403 : 401);
 const { privateKey } = generateKeyPairSync('rsa', {
   modulusLength: 2048,
-  // As GitHub hands it out.
+  // The format that GitHub issues.
   privateKeyEncoding: { type: 'pkcs1', format: 'pem' },
   publicKeyEncoding: { type: 'spki', format: 'pem' },
 });
@@ -65,7 +65,7 @@ const githubOf =
     ...app,
   });
 
-/** An installation in which everything is in place, but for what is given. */
+/** Probes of a healthy installation, with overrides. */
 const installed = (instead: Partial<Probes> = {}): Probes => ({
   stack: async () => ({ status: 'UPDATE_COMPLETE', outputs, parameters }),
   scheduleState: async () => 'ENABLED',
@@ -111,7 +111,7 @@ const withList = (list: string): Partial<Probes> => ({ stack: async () => ({ sta
 const missing = async (probes: Probes): Promise<string[]> => (await look(probes)).filter(({ ok }) => !ok).map(({ check, says }) => `${check}: ${says}`);
 
 describe('lockkeeper doctor', () => {
-  it('finds nothing missing where everything is in place, and looked at all of it', async () => {
+  it('runs and passes every check on a healthy installation', async () => {
     const findings = await look(installed());
     expect(findings.filter(({ ok }) => !ok)).toEqual([]);
     expect(findings.map(({ check }) => check)).toEqual([
@@ -147,14 +147,14 @@ describe('lockkeeper doctor', () => {
     expect(await notes(installed())).toEqual([]);
   });
 
-  it('takes it that nobody wants Slack where its secret is empty, and looks closely where it is not', async () => {
+  it('checks Slack only if its secret is set', async () => {
     const bare = await look(installed(withSecret('lockkeeper/slack', undefined)));
     expect(bare.filter(({ check }) => check.startsWith('Slack'))).toMatchObject([{ ok: true, says: expect.stringContaining('not set up') }]);
     expect(await missing(installed(withSecret('lockkeeper/slack', 'xoxb-alone')))).toEqual(['Slack: the value of lockkeeper/slack cannot be used']);
     const refused = new LockkeeperError({ code: 'PROVIDER_AUTH', message: 'slack: auth.test was refused: token_revoked.' });
     expect(await missing(installed({ slackTeam: async () => Promise.reject(refused) }))).toEqual(['Slack: slack: auth.test was refused: token_revoked.']);
     const unseen: Partial<Probes> = { knock: async (url) => (url === slackUrl ? 404 : refusalAt(url)) };
-    expect(await missing(installed(unseen))).toEqual([`Slack interactions: ${slackUrl} answers an unsigned request with 404 where 401 belongs`]);
+    expect(await missing(installed(unseen))).toEqual([`Slack interactions: ${slackUrl} returned 404 for an unsigned request; expected 401`]);
   });
 
   it('notes an App or installation without merge queue events, and does not fail', async () => {
@@ -170,22 +170,22 @@ describe('lockkeeper doctor', () => {
     }
   });
 
-  it('asks for no permission on members where a person has no organization that could grant it', async () => {
+  it('does not require the members permission for a personal account', async () => {
     const { members: _members, ...permissions } = appPermissions;
     const by = (account: { login: string; type: string }) => githubOf({ installations: async () => [{ ...installation, account, permissions }] });
     expect(await missing(installed({ app: by({ login: 'acme', type: 'User' }) }))).toEqual([]);
     expect(await missing(installed({ app: by({ login: 'acme', type: 'Organization' }) }))).toHaveLength(1);
   });
 
-  it('looks at nothing else where there is no stack, or one that is not whole', async () => {
-    expect(await missing(installed({ stack: async () => undefined }))).toEqual(['stack: there is no stack Lockkeeper in this account and region']);
+  it('stops if the CloudFormation stack is missing or incomplete', async () => {
+    expect(await missing(installed({ stack: async () => undefined }))).toEqual(['stack: CloudFormation stack Lockkeeper was not found in this account and region']);
     expect(await missing(installed(withStack({}, 'UPDATE_ROLLBACK_FAILED')))).toEqual(['stack: Lockkeeper is UPDATE_ROLLBACK_FAILED']);
     const [foreign] = await missing(installed(withStack({ TableName: undefined, ScheduleName: undefined })));
-    expect(foreign).toContain('Lockkeeper does not tell TableName, ScheduleName');
+    expect(foreign).toContain('Lockkeeper is missing the outputs TableName, ScheduleName');
   });
 
   it.each([
-    ['a stack of another version', withStack({ Version: '0.0.9' }), 'version: the stack is 0.0.9, this command is 0.1.0'],
+    ['a stack of another version', withStack({ Version: '0.0.9' }), 'version: the installation is version 0.0.9, but this CLI is 0.1.0'],
     [
       'a webhook secret with a line end',
       withSecret('lockkeeper/github-webhook', 'webhook-secret-value-1b3d5f7a9c\n'),
@@ -201,29 +201,29 @@ describe('lockkeeper doctor', () => {
     [
       'a project in which tools run that is gone',
       { projects: async ([plan]) => [String(plan)] },
-      'tool projects: there is no CodeBuild project the ToolApplyProjectName',
+      'tool projects: missing from CodeBuild: the ToolApplyProjectName',
     ],
-    ['a stack without the CLI API', withStack({ CliApiUrl: undefined }), 'CLI API: the stack has no API'],
-    ['a missing CLI route', { knock: async (url) => (url.endsWith('/decide') ? 404 : refusalAt(url)) }, 'with 404 instead of 403'],
+    ['a stack without the CLI API', withStack({ CliApiUrl: undefined }), 'CLI API: the installation has no API'],
+    ['a missing CLI route', { knock: async (url) => (url.endsWith('/decide') ? 404 : refusalAt(url)) }, '404 for an unsigned request; expected 403'],
     [
       'a webhook that answers 200',
       { knock: async (url) => (url === webhookUrl ? 200 : refusalAt(url)) },
-      'answers an unsigned request with 200 where 401 belongs',
+      'returned 200 for an unsigned request; expected 401',
     ],
-    ['a webhook that cannot read its secret', { knock: async (url) => (url === webhookUrl ? 503 : refusalAt(url)) }, 'answers an unsigned request with 503'],
-    ['an App whose key GitHub does not take', { app: githubOf({ describe: () => refused() }) }, 'GitHub does not take its id and private key together'],
+    ['a webhook that cannot read its secret', { knock: async (url) => (url === webhookUrl ? 503 : refusalAt(url)) }, 'returned 503 for an unsigned request'],
+    ['an App whose key GitHub rejects', { app: githubOf({ describe: () => refused() }) }, 'GitHub rejected the App id or private key'],
     [
       'an App without a permission',
       { app: githubOf({ describe: async () => ({ ...described, permissions: { ...appPermissions, checks: 'read' } }) }) },
       'missing: checks: write',
     ],
     [
-      'an App that hears nothing of deployments',
+      'an App without deployment events',
       { app: githubOf({ describe: async () => ({ ...described, events: appEvents.filter((one) => one !== 'deployment_status') }) }) },
       'missing: deployment_status',
     ],
     [
-      'an App that is sent elsewhere',
+      'an App with another webhook URL',
       { app: githubOf({ hook: async () => ({ ...hook, url: 'https://old.example/hook' }) }) },
       'GitHub sends to https://old.example/hook',
     ],
@@ -231,10 +231,10 @@ describe('lockkeeper doctor', () => {
     [
       'an App without a webhook secret',
       { app: githubOf({ hook: async () => ({ url: webhookUrl, content_type: 'json', insecure_ssl: '0' }) }) },
-      'it has no secret',
+      'no secret is set',
     ],
     ['an App that does not verify TLS', { app: githubOf({ hook: async () => ({ ...hook, insecure_ssl: '1' }) }) }, 'SSL verification is off'],
-    ['an App that is installed nowhere', { app: githubOf({ installations: async () => [] }) }, 'it is installed nowhere'],
+    ['an App that is installed nowhere', { app: githubOf({ installations: async () => [] }) }, 'not installed on any account'],
     [
       'an owner who suspended the App',
       { app: githubOf({ installations: async () => [{ ...installation, suspended_at: '2026-01-01T00:00:00Z' }] }) },
@@ -246,22 +246,22 @@ describe('lockkeeper doctor', () => {
       'beta has not accepted',
     ],
     ['one dead letter', { depth: async (url: string) => ({ visible: url.includes('LinesDead') ? 1 : 0, inFlight: 0 }) }, 'lines queue: 1 dead letter'],
-    ['a list that serves nobody', withList(''), 'the list is empty: every webhook is refused with 403'],
-    ['an owner on the list who has not installed the App', withList('acme/storefront, other/*'), 'the list names other, where the App is not installed'],
+    ['an empty allow-list', withList(''), 'the allow-list is empty: every webhook is refused with 403'],
+    ['an owner on the list who has not installed the App', withList('acme/storefront, other/*'), 'the allow-list includes other, where the App is not installed'],
     [
       'an account without a single secret of a plan',
       { secretNames: async () => ['lockkeeper/github-app', 'lockkeeper/a/b/C'] },
-      'there is none below lockkeeper/',
+      'no provider credentials found under lockkeeper/',
     ],
-    ['a mapping that is disabled', disabled('the LinesQueueUrl'), 'lines queue: what hands its messages to a function is disabled'],
-    ['a mapping of dead letters that is disabled', disabled('the ControlDeadLetterQueueUrl'), 'dead letters of control: what hands its messages'],
-    ['a queue that nothing reads', { mappingState: async (url: string) => (url === 'the ControlQueueUrl' ? undefined : 'Enabled') }, 'no function reads it'],
-    ['a stack without a gate', withStack({ StateMachineArn: undefined, AlarmTopicArn: undefined }), 'does not tell StateMachineArn, AlarmTopicArn'],
-    ['a webhook secret that is another one at GitHub', { app: githubOf({ deliveriesSince: async () => [delivery(401), delivery(202)] }) }, 'answered 401'],
-    ['a webhook that GitHub does not reach', { app: githubOf({ deliveriesSince: async () => [delivery(0)] }) }, 'answered not at all'],
-    ['a schedule that was switched off', { scheduleState: async () => 'DISABLED' }, 'schedule: it is disabled'],
-    ['a schedule that is gone', { scheduleState: async () => undefined }, 'schedule: there is none'],
-  ] satisfies [string, Partial<Probes>, string][])('sees %s, and nothing else', async (_, instead, says) => {
+    ['a mapping that is disabled', disabled('the LinesQueueUrl'), 'lines queue: the event source mapping is disabled'],
+    ['a mapping of dead letters that is disabled', disabled('the ControlDeadLetterQueueUrl'), 'dead letters of control: the event source mapping'],
+    ['a queue that nothing reads', { mappingState: async (url: string) => (url === 'the ControlQueueUrl' ? undefined : 'Enabled') }, 'has no event source mapping'],
+    ['a stack without a gate', withStack({ StateMachineArn: undefined, AlarmTopicArn: undefined }), 'is missing the outputs StateMachineArn, AlarmTopicArn'],
+    ['a webhook secret that differs on GitHub', { app: githubOf({ deliveriesSince: async () => [delivery(401), delivery(202)] }) }, 'got 401'],
+    ['a webhook that GitHub does not reach', { app: githubOf({ deliveriesSince: async () => [delivery(0)] }) }, 'got no response'],
+    ['a schedule that was switched off', { scheduleState: async () => 'DISABLED' }, 'the schedule is disabled'],
+    ['a schedule that is gone', { scheduleState: async () => undefined }, 'the schedule does not exist'],
+  ] satisfies [string, Partial<Probes>, string][])('fails only one check for %s', async (_, instead, says) => {
     const found = await missing(installed(instead));
     expect(found).toHaveLength(1);
     expect(found[0]).toContain(says);
@@ -271,28 +271,28 @@ describe('lockkeeper doctor', () => {
     [
       'code that is not the one built here',
       withStack({ CodeHash: 'ffff000000000000' }),
-      'its code is ffff000000000000 and the one built here is 00112233445566aa',
+      'the deployed code is ffff000000000000 and the local build is 00112233445566aa',
     ],
-    ['a topic that tells nobody', { subscriptions: async () => 0 }, 'nobody is told of an alarm'],
+    ['a topic without subscribers', { subscriptions: async () => 0 }, 'alarms notify no one'],
     ['an account that may run ten functions', { concurrency: async () => 10 }, 'the account may run 10 functions at once'],
     [
       'deliveries that were lost and are over',
       { app: githubOf({ deliveriesSince: async () => [delivery(202), delivery(503)] }) },
-      '1 of 2 within a day were not taken',
+      '1 of 2 failed in the last 24 hours',
     ],
     [
       'an owner who installed the App and is not served',
       { app: githubOf({ installations: async () => [installation, stranger] }) },
-      'installed by beta, who is not on the list',
+      'installed by beta, whose webhooks get a 403',
     ],
-  ] satisfies [string, Partial<Probes>, string][])('notes %s, which stops nothing', async (_, instead, says) => {
+  ] satisfies [string, Partial<Probes>, string][])('warns about %s without failing', async (_, instead, says) => {
     expect(await missing(installed(instead))).toEqual([]);
     const found = await notes(installed(instead));
     expect(found).toHaveLength(1);
     expect(found[0]).toContain(says);
   });
 
-  it('asks for no more than a day of deliveries, and holds no id and no star against an installation', async () => {
+  it('fetches one day of deliveries, and accepts ids and * in the allow-list', async () => {
     const asked: number[] = [];
     const deliveriesSince = async (moment: number) => {
       asked.push(moment);
@@ -307,9 +307,9 @@ describe('lockkeeper doctor', () => {
     ['no value', undefined, 'does not exist, or has no value'],
     ['no JSON', '-----BEGIN RSA PRIVATE KEY-----', 'it must be JSON with an "appId"'],
     ['no private key', '{"appId":1}', 'it must be JSON with a "privateKey"'],
-    ['a key without its line ends', JSON.stringify({ appId: 1, privateKey: privateKey.replaceAll('\n', ' ') }), 'has lost its line ends'],
-    ['a key of another kind', JSON.stringify({ appId: 1, privateKey: ecKey }), 'is no RSA key'],
-  ])('does not ask GitHub with an App secret that has %s', async (_, value, says) => {
+    ['a key without its line ends', JSON.stringify({ appId: 1, privateKey: privateKey.replaceAll('\n', ' ') }), 'check its line breaks'],
+    ['a key of another kind', JSON.stringify({ appId: 1, privateKey: ecKey }), 'is not an RSA key'],
+  ])('does not call GitHub with an App secret that has %s', async (_, value, says) => {
     let asked = false;
     const app = () => {
       asked = true;
@@ -318,11 +318,11 @@ describe('lockkeeper doctor', () => {
     const found = await missing(installed({ ...withSecret('lockkeeper/github-app', value), app }));
     expect(found).toHaveLength(2);
     expect(found[0]).toContain(says);
-    expect(found[1]).toContain('GitHub was not asked');
+    expect(found[1]).toContain('not checked');
     expect(asked).toBe(false);
   });
 
-  it('makes every other check when one cannot be made, and masks what it says of that', async () => {
+  it('continues after a check throws, and masks its error', async () => {
     const deny = async () => {
       throw new Error('not authorized with hunter2');
     };
@@ -334,7 +334,7 @@ describe('lockkeeper doctor', () => {
     expect(JSON.stringify(findings)).not.toContain('hunter2');
   });
 
-  it('never says a value, whatever is wrong with it', async () => {
+  it('never prints a secret value', async () => {
     const broken = Object.fromEntries(Object.keys(secrets).map((id) => [id, 'hunter3']));
     const findings = await look(installed({ secret: async (id) => ({ found: true, value: String(broken[id]) }) }));
     expect(findings.filter(({ ok }) => !ok)).toHaveLength(6);
@@ -346,25 +346,25 @@ describe('lockkeeper doctor', () => {
 describe('the report', () => {
   const screen = { paint: painter(false), colour: false, width: 100 };
 
-  it('prints a line for each check, and below what is missing what to do', () => {
+  it('prints each check, with a remedy for failures', () => {
     const answer = reportOfFindings('Lockkeeper', [
       { check: 'stack', ok: true, says: 'there' },
       { check: 'schedule', ok: false, says: 'it is disabled', remedy: 'Enable it.' },
     ]);
     expect(answer.text(screen)).toBe(
-      'ok       stack     there\nmissing  schedule  it is disabled\n                   Enable it.\n1 of 2 checks of stack Lockkeeper found something missing.\n',
+      'ok       stack     there\nmissing  schedule  it is disabled\n                   Enable it.\n1 of 2 checks failed for installation Lockkeeper.\n',
     );
     expect(answer).toMatchObject({ exit: 1, problem: { code: 'STACK_INCOMPLETE' }, document: { stack: 'Lockkeeper', checks: [{ ok: true }, { ok: false }] } });
   });
 
-  it('exits 0, without a problem, when nothing is missing', () => {
+  it('exits with 0 when all checks pass', () => {
     const answer = reportOfFindings('Lockkeeper', [{ check: 'stack', ok: true, says: 'there' }]);
     expect(answer.exit).toBe(0);
     expect(answer.problem).toBeUndefined();
-    expect(answer.text(screen)).toContain('Everything is in place.');
+    expect(answer.text(screen)).toContain('All checks passed.');
     const noted = reportOfFindings('Lockkeeper', [{ check: 'alarms', ok: true, says: 'nobody is told', remedy: 'Subscribe.' }]);
     expect(noted.exit).toBe(0);
-    expect(noted.text(screen)).toBe('note     alarms  nobody is told\n                 Subscribe.\nNothing is missing; 1 note above.\n');
+    expect(noted.text(screen)).toBe('note     alarms  nobody is told\n                 Subscribe.\nAll checks passed, with 1 note.\n');
   });
 });
 

@@ -12,8 +12,8 @@ import { stackToolFindings } from './stack-tools.ts';
 import { tableWritersFinding } from './table-writers.ts';
 
 /**
- * Looks at an installation from the outside, in the order in which it is built. Without a stack nothing else is looked at; apart from
- * that a check that fails, or cannot be made, keeps no other from being made. `mask` takes secrets out of what went wrong.
+ * Checks an installation in setup order. Stops if the CloudFormation stack is unusable; other failures do not stop later checks. `mask`
+ * removes secrets from error messages.
  */
 export async function examine(
   probes: Probes,
@@ -48,7 +48,7 @@ export async function examine(
   ];
 }
 
-const unasked = wrong('GitHub App', 'GitHub was not asked, because the App’s secret cannot be used', 'Fill the secret, then run doctor again.');
+const unasked = wrong('GitHub App', 'not checked, because the App’s secret is unusable', 'Set the secret, then run doctor again.');
 
 const tryWith =
   (mask: (text: string) => string) =>
@@ -57,28 +57,27 @@ const tryWith =
 
 function unlooked(check: string, error: unknown, mask: (text: string) => string): Finding {
   const said = error instanceof Error ? error.message : problemOf(error).message;
-  return wrong(check, `it could not be looked at: ${mask(said)}`, 'Check that your AWS credentials may read it, and that the network reaches it.');
+  return wrong(check, `the check could not run: ${mask(said)}`, 'Check your AWS permissions and network access.');
 }
 
 function webhookFinding(status: number, url: string): Finding {
   if (status === 401) return fine('webhook', `${url} refuses an unsigned request with 401`);
   const remedy =
-    status === 503 ? 'It cannot read its secret: see the checks above, then its log.' : 'Look at the log of the webhook function: docs/runbook.md.';
-  return wrong('webhook', `${url} answers an unsigned request with ${status} where 401 belongs`, remedy);
+    status === 503 ? 'The function cannot read its secret. See the checks above, then its log.' : 'Check the webhook function’s log. See docs/guides/runbook.md.';
+  return wrong('webhook', `${url} returned ${status} for an unsigned request; expected 401`, remedy);
 }
 
-/** An alarm that nobody hears is none. */
 function alarmFinding(confirmed: number): Finding {
   if (confirmed > 0) return fine('alarms', `${confirmed} confirmed ${confirmed === 1 ? 'subscription' : 'subscriptions'}`);
-  return noted('alarms', 'nobody is told of an alarm: its topic has no confirmed subscription', 'Subscribe somebody: docs/runbook.md.');
+  return noted('alarms', 'alarms notify no one: the SNS topic has no confirmed subscription', 'Subscribe to the alarm topic. See docs/guides/runbook.md.');
 }
 
 function scheduleFinding(state: string | undefined): Finding {
   if (state === 'ENABLED') return fine('schedule', 'enabled');
-  if (state === undefined) return wrong('schedule', 'there is none', 'Deploy this version: `npx cdk deploy`.');
+  if (state === undefined) return wrong('schedule', 'the schedule does not exist', 'Deploy this version: `npx cdk deploy`.');
   return wrong(
     'schedule',
-    `it is ${state.toLowerCase()}`,
-    'Enable it in EventBridge Scheduler, or deploy again: without it nothing that stands still is woken.',
+    `the schedule is ${state.toLowerCase()}`,
+    'Enable it in EventBridge Scheduler, or deploy again. Stalled runs are not resumed without it.',
   );
 }

@@ -3,7 +3,6 @@ import type { GithubApp } from '../../../shared/platform/github/app.ts';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
 
-/** A stack as CloudFormation tells of it. */
 export interface StackDescription {
   /** For example `UPDATE_COMPLETE`. */
   readonly status: string;
@@ -11,37 +10,33 @@ export interface StackDescription {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Messages of one queue: to be received now, and received and not deleted. */
 export interface Depth {
   readonly visible: number;
   readonly inFlight: number;
 }
 
-/**
- * What the doctor asks, of AWS under the caller's credentials, of GitHub as the App, of the webhook's address as anybody. Every
- * call may throw; what was to be learnt by it is then a finding of its own.
- */
+/** The requests that `doctor` makes: to AWS as the caller, to GitHub as the App, and to the HTTP routes anonymously. An error becomes a finding. */
 export interface Probes {
   stack(name: string): Promise<StackDescription | undefined>;
-  /** `ENABLED` or `DISABLED`; undefined where there is no such schedule. */
+  /** `ENABLED` or `DISABLED`, or undefined if the schedule does not exist. */
   scheduleState(name: string): Promise<string | undefined>;
   secret(id: string): Promise<Resolution>;
   depth(queueUrl: string): Promise<Depth>;
-  /** State of what hands a queue's messages to a function, for example `Enabled`; undefined where nothing does. */
+  /** The state of the queue's event source mapping, such as `Enabled`, or undefined if it has none. */
   mappingState(queueUrl: string): Promise<string | undefined>;
-  /** Subscriptions of a topic that somebody confirmed. */
+  /** Counts confirmed subscriptions. */
   subscriptions(topicArn: string): Promise<number>;
-  /** Functions of the account that may run at once. */
+  /** The account's Lambda concurrency quota. */
   concurrency(): Promise<number>;
   /** CodeBuild builds that the account may run at once. */
   buildQuota(): Promise<number>;
-  /** Which of these CodeBuild projects are there, by name. */
+  /** Returns the names of those CodeBuild projects that exist. */
   projects(names: readonly string[]): Promise<readonly string[]>;
   /** Names of the secrets that begin with a prefix. Never a value. */
   secretNames(prefix: string): Promise<readonly string[]>;
   /** The account's users, groups, roles and customer managed policies, page by page. */
   iamDetails(): Promise<readonly GetAccountAuthorizationDetailsResponse[]>;
-  /** Status of the answer to an unsigned `ping`. */
+  /** Posts an unsigned `ping` and returns the HTTP status. */
   knock(webhookUrl: string): Promise<number>;
   app(key: AppKey): GithubApp;
   /** The workspace that a bot token belongs to. */

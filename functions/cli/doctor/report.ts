@@ -3,10 +3,10 @@ import { count } from '../../../shared/render/text/labels.ts';
 import type { Answer } from '../model/result.ts';
 import type { Finding } from './finding.ts';
 
-/** The findings as an answer: one line each, and below what is missing what to do about it. Exit 1 when anything is. */
+/** Lists each finding with its remedy. Exits with 1 if any check failed. */
 export function reportOfFindings(stack: string, findings: readonly Finding[]): Answer {
   const missing = findings.filter(({ ok }) => !ok);
-  const message = `${missing.length} of ${findings.length} checks of stack ${stack} found something missing.`;
+  const message = `${missing.length} of ${findings.length} checks failed for installation ${stack}.`;
   return {
     exit: missing.length === 0 ? 0 : 1,
     ...(missing.length === 0 ? {} : { problem: { code: 'STACK_INCOMPLETE', message } as const }),
@@ -19,7 +19,7 @@ export function reportOfFindings(stack: string, findings: readonly Finding[]): A
         return remedy === undefined ? first : `${first}         ${' '.repeat(width)}  ${paint('same', plain(remedy))}\n`;
       });
       const notes = findings.filter(({ ok, remedy }) => ok && remedy !== undefined).length;
-      const good = notes === 0 ? 'Everything is in place.' : `Nothing is missing; ${count(notes, 'note')} above.`;
+      const good = notes === 0 ? 'All checks passed.' : `All checks passed, with ${count(notes, 'note')}.`;
       return `${rows.join('')}${missing.length === 0 ? good : message}\n`;
     },
   };

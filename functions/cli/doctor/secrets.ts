@@ -5,7 +5,7 @@ import type { Resolution } from '../../../shared/secrets/source.ts';
 import { type Finding, fine, wrong } from './finding.ts';
 import type { Probes } from './probes.ts';
 
-/** What the secrets came to. `app` is there when it can be used: GitHub is asked with it. Nothing else of a value leaves here. */
+/** `app` is the only secret value returned. It is set if valid, for the GitHub checks. */
 export interface SecretFindings {
   readonly findings: readonly Finding[];
   readonly app?: AppKey;
@@ -13,7 +13,7 @@ export interface SecretFindings {
 
 const shortest = 20;
 
-/** Whether each of the stack's own secrets is there and of the right shape. */
+/** Checks that the installation's own secrets exist and have the right format. */
 export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Readonly<Record<string, string>>): Promise<SecretFindings> {
   const webhook = String(outputs['WebhookSecretName']);
   const app = String(outputs['GithubAppSecretName']);
@@ -25,15 +25,15 @@ export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Re
       webhook,
       read.webhook,
       isWebhookSecret,
-      `it must be at least ${shortest} characters without a space or line end`,
-      'Put a generated value there, and the same at GitHub.',
+      `it must be at least ${shortest} characters, without whitespace`,
+      'Set it to a random value, and use the same value as the GitHub App’s webhook secret.',
     ),
     shaped(
       app,
       read.app,
       () => typeof key === 'object',
       typeof key === 'string' ? key : '',
-      'Put {"appId": "…", "privateKey": "-----BEGIN…"} there: docs/deploy.md.',
+      'Set it to {"appId": "…", "privateKey": "-----BEGIN…"}. See docs/guides/deploy.md.',
     ),
   ];
   for (const name of ['fingerprint-key', 'sealing-key']) {
@@ -44,17 +44,17 @@ export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Re
         await probes.secret(id),
         isKey,
         'it is shorter than 32 characters',
-        'Restore the value it had: with another key nothing that is stored can be compared or opened.',
+        'Restore its previous value. Stored fingerprints and encrypted values are unusable with any other key.',
       ),
     );
   }
   return { findings, ...(typeof key === 'object' ? { app: key } : {}) };
 }
 
-/** First part of every secret's name. */
+/** The name prefix shared by all of the installation's secrets. */
 export const prefixOf = (webhookSecret: string): string => webhookSecret.replace(/\/[^/]*$/, '');
 
-/** Which secrets plans can use, by environment. Names alone are asked for. */
+/** Lists the names of the secrets that plans can use, by environment. */
 export function planSecretsFinding(names: readonly string[], prefix: string): Finding {
   const check = 'secrets of plans';
   const places = names.flatMap((name) => {
@@ -62,8 +62,8 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
     return environment && secret && deeper.length === 0 ? [{ environment, secret }] : [];
   });
   if (places.length === 0) {
-    const remedy = 'Create those of the providers your plans name: docs/deploy.md, “Fill the secrets”.';
-    return wrong(check, `there is none below ${prefix}/<environment>/, so no provider can be spoken to`, remedy);
+    const remedy = 'Create a secret for each provider that your plans use. See docs/guides/deploy.md.';
+    return wrong(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
   }
   const environments = Map.groupBy(places, ({ environment }) => environment);
   return fine(check, [...environments].map(([name, inside]) => `${name}: ${inside.map(({ secret }) => secret).join(', ')}`).join('; '));
@@ -72,12 +72,12 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
 function shaped(id: string, read: Resolution, holds: (value: string) => boolean, shape: string, remedy: string): Finding {
   const check = `secret ${id}`;
   if (!read.found) return wrong(check, read.why, remedy);
-  return holds(read.value) ? fine(check, 'has a value of the right shape') : wrong(check, `its value cannot be used: ${shape}`, remedy);
+  return holds(read.value) ? fine(check, 'has a valid format') : wrong(check, `its value cannot be used: ${shape}`, remedy);
 }
 
 const isWebhookSecret = (value: string): boolean => value.length >= shortest && !/\s/.test(value);
 
-/** As the functions judge it, who take any text of enough characters. */
+/** Uses the same validation as the Lambda functions. */
 function isKey(value: string): boolean {
   try {
     fingerprintKey(value);
@@ -87,16 +87,16 @@ function isKey(value: string): boolean {
   }
 }
 
-/** The App's key, or what is wrong with it. The parser's own words are left out: they may quote what they could not read. */
+/** Returns the key or an error message. Parser errors are dropped because they may quote the secret. */
 function appKeyIn(value: string): AppKey | string {
   const { appId, privateKey } = fieldsOf(value);
   if (typeof appId !== 'string' && typeof appId !== 'number') return 'it must be JSON with an "appId"';
   if (typeof privateKey !== 'string') return 'it must be JSON with a "privateKey"';
   try {
-    if (createPrivateKey(privateKey).asymmetricKeyType !== 'rsa') return 'the private key is no RSA key';
+    if (createPrivateKey(privateKey).asymmetricKeyType !== 'rsa') return 'the private key is not an RSA key';
     return { appId, privateKey };
   } catch {
-    return 'the private key is no PEM text, or has lost its line ends';
+    return 'the private key is not valid PEM; check its line breaks';
   }
 }
 

@@ -3,15 +3,15 @@ import { slackSecretOf } from '../../../shared/platform/slack/secret.ts';
 import { type Finding, fine, wrong } from './finding.ts';
 import type { Probes } from './probes.ts';
 
-const fill = 'Put {"botToken": "xoxb-…", "signingSecret": "…"} there: docs/deploy.md, “Slack”.';
+const fill = 'Set the secret to {"botToken": "xoxb-…", "signingSecret": "…"}. See docs/guides/deploy.md.';
 
-/** Whether Slack is set up, and then whether it takes the token, and the stack what Slack would send. Without Slack everything else works. */
+/** Slack is optional. If it is set up, checks the bot token and the interactions route. */
 export async function slackFindings(
   probes: Pick<Probes, 'secret' | 'slackTeam' | 'knock'>,
   { id, url }: { readonly id: string; readonly url: string },
 ): Promise<Finding[]> {
   const read = await probes.secret(id);
-  if (!read.found) return [fine('Slack', `not set up (${read.why}); questions are put elsewhere`)];
+  if (!read.found) return [fine('Slack', `not set up (${read.why}); approval requests are not sent to Slack`)];
   const token = tokenIn(id, read.value);
   if (token === undefined) return [wrong('Slack', `the value of ${id} cannot be used`, fill)];
   return [await tokenFinding(probes, token), routeFinding(await probes.knock(url), url)];
@@ -27,11 +27,11 @@ function tokenIn(id: string, value: string): string | undefined {
 
 async function tokenFinding(probes: Pick<Probes, 'slackTeam'>, token: string): Promise<Finding> {
   try {
-    return fine('Slack', `workspace ${await probes.slackTeam(token)} takes the bot token`);
+    return fine('Slack', `the bot token is valid for workspace ${await probes.slackTeam(token)}`);
   } catch (error) {
     const { code, message } = problemOf(error);
     if (code !== 'PROVIDER_AUTH') throw error;
-    return wrong('Slack', message, `Install the app in the workspace again, and put its new bot token into the secret. ${fill}`);
+    return wrong('Slack', message, `Reinstall the app in the workspace to get a new bot token. ${fill}`);
   }
 }
 
@@ -40,6 +40,6 @@ function routeFinding(status: number, url: string): Finding {
   const remedy =
     status === 404
       ? 'The function has not seen the secret yet: try again in a minute.'
-      : 'Look at the log of the function: docs/runbook.md, section failed-clicks.';
-  return wrong('Slack interactions', `${url} answers an unsigned request with ${status} where 401 belongs`, remedy);
+      : 'Check the function’s log. See docs/guides/runbook.md, section failed-clicks.';
+  return wrong('Slack interactions', `${url} returned ${status} for an unsigned request; expected 401`, remedy);
 }

@@ -44,8 +44,8 @@ it('ignores reads, denials, other tables, function roles and policies that are n
   expect(finding).not.toHaveProperty('remedy');
 });
 
-it('still says to remove the old policies when it may not read IAM', async () => {
+it('still advises removing the old policies without permission to read IAM', async () => {
   const denied = Object.assign(new Error('not authorized'), { name: 'AccessDenied' });
   const finding = await tableWritersFinding({ iamDetails: () => Promise.reject(denied) }, 'State');
-  expect(finding).toMatchObject({ ok: true, says: expect.stringContaining('AccessDenied'), remedy: expect.stringContaining('docs/upgrade.md') });
+  expect(finding).toMatchObject({ ok: true, says: expect.stringContaining('AccessDenied'), remedy: expect.stringContaining('docs/guides/upgrade.md') });
 });

@@ -6,7 +6,7 @@ import type { Probes } from './probes.ts';
 
 const check = 'old IAM policies';
 const remedy =
-  'Remove the old Run and Decide policies (dynamodb:PutItem, dynamodb:UpdateItem, sqs:SendMessage) once everybody has updated the CLI: they allow approving in another person’s name. See docs/upgrade.md.';
+  'Remove the old Run and Decide policies (dynamodb:PutItem, dynamodb:UpdateItem, sqs:SendMessage) once everybody has updated the CLI: they allow approving in another person’s name. See docs/guides/upgrade.md.';
 
 /** Only ever a note: an administrator may keep the old policies for an older CLI. */
 export async function tableWritersFinding(probes: Pick<Probes, 'iamDetails'>, table: string): Promise<Finding> {

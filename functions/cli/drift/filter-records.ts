@@ -4,8 +4,8 @@ import { anyGraph, type MemberGraph, nodeOf } from '../../../shared/drift/format
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
 
 /**
- * The records of the one address that was asked for: of a line, or a block, those of all its resources. One that nothing was found out about is not-observed,
- * and never silently absent (R3.25).
+ * Keeps the records that match `--resource`; a line or block matches all its resources. If none match, returns a not-observed record, so that
+ * absence cannot pass for "in sync".
  */
 export function only(
   records: readonly DriftRecord[],

@@ -1,11 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** From so many bytes on a large input is read with little memory rather than quickly. */
 const large = 8 * 1024 * 1024;
 
 /**
- * Has this process keep little memory that nobody uses: an input of 50 MB is read within 512 MB, the program itself included. Said before the values are
- * made: by default new values lie in up to three spaces of 32 MB each before anything is let go.
+ * Trades speed for memory, so that a 50 MB input fits in a 512 MB process. Call before parsing: by default V8's young generation grows to
+ * three spaces of 32 MB.
  */
 export function spareMemory(bytes: number): void {
   if (bytes < large) return;

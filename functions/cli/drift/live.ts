@@ -10,30 +10,24 @@ import type { ScanOutcome } from '../backends/backend.ts';
 import { only } from './filter-records.ts';
 import type { ReadAsked } from './read-request.ts';
 
-/**
- * The document of a scan that is over.
- *
- * @throws LockkeeperError with why nothing could be looked at.
- */
+/** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing. */
 export function documentOfScan({ run, findings }: ScanOutcome, asked: ReadAsked, version: string): ReadDocument {
   const problem = findings?.problem ?? (findings ? undefined : run.problem);
   if (problem) throw new LockkeeperError(problem);
   if (!findings)
-    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${run.id.slice(0, 12)} is ${run.outcome ?? run.phase}, and left nothing that it found.` });
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${run.id.slice(0, 12)} is ${run.outcome ?? run.phase} and has no scan results.` });
   const document = withNotes(scanDocument(findings, version), run, findings);
   const records = only(document.records, asked, { member: findings.plan, observedAt: findings.endedAt });
-  // A dead credential or a provider that is away is no read: whoever asks for drift must not take it for none.
+  // If every read failed, as with an expired credential, fail instead of appearing to report no drift.
   const failed = findings.lines.find((line) => line.failed)?.failed?.problem;
   if (failed && records.every(({ unobserved }) => unobserved?.reason === 'read-failed')) throw new LockkeeperError(failed);
   return records === document.records ? document : { ...document, ...driftDocument(records, version) };
 }
 
-/** What policy says that came to nothing in this read. */
+/** Adds notes about policy settings that had no effect. */
 function withNotes(document: ReadDocument, { warnings = [] }: Run, { unmatched = [] }: Pick<Findings, 'unmatched'>): ReadDocument {
   const told = warnings.filter(({ code }) => code === 'POLICY_DOUBTFUL').map(({ message }) => message);
-  const idle = unmatched.map(
-    (name) => `${policyPath}: \`drift.ignore\` names the resource ${quoted(name)}, and no line has one of that key or name: nothing is ignored because of it.`,
-  );
+  const idle = unmatched.map((name) => `${policyPath}: the \`drift.ignore\` entry ${quoted(name)} matches no resource key or name, so it has no effect.`);
   const notes = [...told, ...idle];
   return notes.length === 0 ? document : { ...document, ...{ notes } };
 }

@@ -30,7 +30,7 @@ const asked = (more: Partial<Invocation>): Invocation => ({
   ...more,
 });
 
-/** The plan file that is read from a folder of the clone, or the code of the refusal. */
+/** Returns the selected plan file, or the error code. */
 const found = (folder: string, more: Partial<Invocation>) =>
   memberOf(asked(more), { cwd: join(clone.folder, folder) }).then(
     (invocation) => invocation.plan,
@@ -40,24 +40,24 @@ const found = (folder: string, more: Partial<Invocation>) =>
     },
   );
 
-describe('the member of a drift read through a stack (R3.27, R3.28)', () => {
-  it('is the plan of that name, from whatever folder', async () => {
+describe('--member with --stack (R3.27, R3.28)', () => {
+  it('selects the named plan from any folder', async () => {
     expect(await found('', { member: 'billing' })).toBe('billing/release.plan.yaml');
     expect(await found('docs', { member: 'shop' })).toBe('../shop/release.plan.yaml');
   });
 
-  it('is the plan whose file is at hand, where none is named', async () => {
+  it('defaults to the plan in the current folder', async () => {
     expect(await found('shop', {})).toBe('release.plan.yaml');
     expect(await found('docs', { plan: '../billing/release.plan.yaml' })).toBe('../billing/release.plan.yaml');
   });
 
-  it('is asked for where several could be meant, and refused where there is none of that name', async () => {
+  it('is required if ambiguous, and rejected if unknown', async () => {
     expect(await found('docs', {})).toBe('member-required');
     expect(await found('shop', { member: 'shipping' })).toBe('no-drift-read');
   });
 });
 
-it('on a machine there is one member', async () => {
+it('a local read has only one plan', async () => {
   const here = asked({});
   const { stack: _, ...machine } = here;
   expect(await memberOf({ ...machine, member: 'main' }, { cwd: clone.folder })).toMatchObject({ plan: 'release.plan.yaml' });

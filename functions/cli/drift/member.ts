@@ -9,23 +9,21 @@ import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';
 
 /**
- * The flags with the plan file of the member in them. Through a stack a member is a plan of lockkeeper.yaml, by its name there; on this machine
- * there is one, whatever file --plan names.
- *
- * @throws ReadRefused for a member that is none, and where several could be meant.
+ * Sets `plan` to the file that `--member` selects. With `--stack`, members are the plans in lockkeeper.yaml; locally there is only one.
+ * @throws ReadRefused if the member is unknown or ambiguous.
  */
 export async function memberOf(invocation: DriftInput, { cwd }: Pick<Surroundings, 'cwd'>): Promise<DriftInput> {
   const { member, stack, plan } = invocation;
   if (stack === undefined) {
     if (member === undefined || member === defaultPlanName) return invocation;
-    throw new ReadRefused('no-drift-read', `There is no member ${quoted(member)} on this machine: it knows one plan, ${defaultPlanName}.`);
+    throw new ReadRefused('no-drift-read', `Unknown member ${quoted(member)}. Without --stack, use ${defaultPlanName} or the id of a stack line.`);
   }
   const { root } = await remoteOf(cwd);
   const plans = await plansAtHand(root);
   const names = listed(plans.map(({ name }) => name));
   const found = member === undefined ? planWithPath(plans, pathInRepository(root, cwd, plan)) : plans.find(({ name }) => name === member);
   if (found) return { ...invocation, plan: relative(cwd, join(root, found.path)) };
-  if (member !== undefined) throw new ReadRefused('no-drift-read', `lockkeeper.yaml names no plan ${quoted(member)}: it names ${names}.`);
-  if (plans.length > 1) throw new ReadRefused('member-required', `lockkeeper.yaml names several plans: name one with --member, of ${names}.`);
+  if (member !== undefined) throw new ReadRefused('no-drift-read', `lockkeeper.yaml has no plan ${quoted(member)}. Available plans: ${names}.`);
+  if (plans.length > 1) throw new ReadRefused('member-required', `lockkeeper.yaml has several plans: ${names}. Select one with --member.`);
   return invocation;
 }

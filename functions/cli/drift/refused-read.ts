@@ -1,6 +1,6 @@
 import type { ReadError } from '../../../shared/drift/format/read-document.ts';
 
-/** A read that cannot run as it was asked for, with the code that the document of it has (R3.28). */
+/** The requested drift read is not possible. `code` becomes the error code in the drift document. */
 export class ReadRefused extends Error {
   override readonly name = 'ReadRefused';
   readonly code: ReadError;

@@ -18,17 +18,17 @@ import { driftText, notesOf } from './text.ts';
 type Asked = Pick<DriftInput, 'json' | 'text' | 'stream' | 'output' | 'failOnDrift'> & Typed;
 type Around = Pick<Surroundings, 'cwd' | 'redactor'>;
 
-/** What read a document is of, and why nothing at all could be observed by it; of a read that could not run, nothing is streamed. */
+/** Either a read that ran (`unread` is set if it observed nothing), or the problem that prevented it. */
 export type Printed =
   | { readonly document: ReadDocument; readonly read: Read; readonly engine?: Engine; readonly unread?: Problem }
   | { readonly document: ReadDocument; readonly problem: Problem };
 
 /**
- * How a drift document is answered: as itself where a program reads along, as a list on a terminal or with --text, as lines with --stream; to a
- * file with -o. Exit 0 when the read ran, whatever it found; 1 when it did not, and with --fail-on-drift when something drifted.
+ * Formats a drift document as JSON (in a pipe), a list (on a terminal or with --text) or NDJSON (--stream), and writes the -o file. Exits with
+ * 1 if the read failed, or if it found drift and --fail-on-drift is set.
  */
 export function driftAnswer(printed: Printed, asked: Asked, { cwd, redactor }: Around): Answer {
-  // Masked as a value, and serialised after (R1.104): no text is edited that a program reads.
+  // Mask before serializing, so that masking cannot corrupt the JSON.
   const document = redactor.maskJson(printed.document);
   const met =
     'problem' in printed ? printed.problem : (printed.unread ?? (asked.failOnDrift && hasDrift(document) ? driftFound(document, printed.engine) : undefined));
@@ -44,7 +44,7 @@ export function driftAnswer(printed: Printed, asked: Asked, { cwd, redactor }: A
   const pieces = (screen: Screen): Iterable<string> => (output === undefined ? written(screen) : []);
   if (output !== undefined && !(failed && asked.stream)) writeTo(resolve(cwd, output), output, written({ paint: painter(false), colour: false, width: 100 }));
   const unobserved = failed || asked.json ? 0 : document.counts['not-observed'];
-  const notes = unobserved > 0 ? [`${count(unobserved, 'record')} could not be observed: that is neither in sync nor drift.`] : [];
+  const notes = unobserved > 0 ? [`${count(unobserved, 'record')} could not be observed. Drift there is unknown.`] : [];
   return {
     exit: problem ? 1 : 0,
     ...(problem ? { problem } : {}),
@@ -55,7 +55,7 @@ export function driftAnswer(printed: Printed, asked: Asked, { cwd, redactor }: A
   };
 }
 
-/** The ways on from what drifted of a plan, as they are typed. Of a tool's resources only the tool can put them back. */
+/** Suggests commands for drifted plan lines. Another tool's resources must be fixed with that tool. */
 function nextOf({ records }: ReadDocument, printed: Printed, asked: Typed): string[] {
   if ('engine' in printed && printed.engine !== undefined && printed.engine !== 'lockkeeper') return [];
   const lines = new Set(
@@ -67,20 +67,20 @@ function nextOf({ records }: ReadDocument, printed: Printed, asked: Typed): stri
   const [only = '<line>', ...more] = lines;
   const line = more.length === 0 && /^[\w.-]+$/.test(only) ? only : '<line>';
   const ways = {
-    'Put the plan back': `lockkeeper reconcile ${line}`,
-    'Make it the plan': `lockkeeper absorb ${line}`,
-    'Leave it for now': `lockkeeper accept ${line} --until 7d --reason "why"`,
+    'Revert the drift': `lockkeeper reconcile ${line}`,
+    'Update the plan file': `lockkeeper absorb ${line}`,
+    'Accept it for now': `lockkeeper accept ${line} --until 7d --reason "why"`,
   };
   return Object.entries(ways).map(([words, command]) => withFlags(`${words}: \`${command}\``, asked));
 }
 
-/** The line of an address: `web` of `web["key"]`. */
+/** Returns `web` for `web["key"]`. */
 function lineOf(address: string): string | undefined {
   const place = graphPositionOf(address);
   return place?.instanceOf ?? place?.node;
 }
 
-/** One read after the other: that of the member, and those of its plan's stacks. */
+/** Streams each read in turn: the plan's own lines and each of its stacks. */
 function* streamOf({ records, member = '' }: ReadDocument, read: Read, engine: Engine = 'lockkeeper'): Generator<string> {
   const reads = Map.groupBy(records, (record) => JSON.stringify([record.member, record.engine, record.read]));
   if (reads.size === 0) yield* readStream({ member, engine, read }, []);
@@ -101,7 +101,7 @@ function* readStream({ member, engine, read }: ReadIdentity, records: readonly D
   yield encodeDriftLine(driftSettle(of, records));
 }
 
-/** As `JSON.stringify(document, undefined, 2)` writes it, one record after the other: all of them as one text would lie in memory once more. */
+/** Yields the text of `JSON.stringify(document, undefined, 2)` record by record, to avoid a second copy in memory. */
 export function* documentText(document: ReadDocument): Generator<string> {
   const fields = Object.entries(document).filter(([, value]) => value !== undefined);
   for (const [index, [name, value]] of fields.entries()) {
@@ -117,13 +117,13 @@ function* listText(items: readonly unknown[]): Generator<string> {
   yield '\n  ]';
 }
 
-/** A line break in the text of a JSON value is none of its own: those are escaped. */
+/** Safe because JSON escapes newlines inside strings. */
 const indented = (value: unknown, indent: string): string => JSON.stringify(value, undefined, 2).replaceAll('\n', `\n${indent}`);
 
 function driftFound({ counts }: ReadDocument, engine: Engine = 'lockkeeper'): Problem {
   const found = [`${counts.drifted} drifted`, `${counts.missing} missing`, `${counts.unclaimed} unclaimed`].filter((one) => !one.startsWith('0 '));
-  const hint = engine === 'lockkeeper' ? {} : { hint: 'Look at the records that are not in sync: the tool that made the input puts them back.' };
-  return { code: 'DRIFT_FOUND', message: `The read found drift: ${found.join(', ')}.`, ...hint };
+  const hint = engine === 'lockkeeper' ? {} : { hint: 'Review the records that are not in sync, and fix them with the tool that manages them.' };
+  return { code: 'DRIFT_FOUND', message: `Drift detected: ${found.join(', ')}.`, ...hint };
 }
 
 function writeTo(path: string, name: string, pieces: Iterable<string>): void {

@@ -7,7 +7,7 @@ import type { Store } from '../model/session.ts';
 import { only } from './filter-records.ts';
 import { judgeLine, type ReadAsked } from './read-request.ts';
 
-/** The document of what the ledger of a scope says, beside what the plan file at hand declares for its environment. */
+/** Builds a drift document from the ledger and the plan file, without contacting a provider. */
 export async function documentOfLedger(
   { table, clock }: Pick<Store, 'table' | 'clock'>,
   place: Pick<ScopePlace, 'plan' | 'key' | 'environment' | 'scope'>,

@@ -12,14 +12,14 @@ import { graphOf } from './tool/tool-read.ts';
 
 const recording = (name: string) => readFileSync(join(import.meta.dirname, '../../../test/recordings', name));
 
-/** The list of what a recording comes to. */
+/** Renders a recording as a list. */
 function list(name: string, show: readonly ShowPattern[] = []): string {
   const context = { member: 'network', observedAt: '2026-11-30T12:00:00Z', show, graph: graphOf('network') };
   return driftText(readDocument({ member: 'network' }, readToolOutput({ bytes: recording(name) }, context).reading.records), { paint: painter(false) });
 }
 
-describe('the resources of a stack, as a list', () => {
-  it('stand below their block where it has several, and the block says what its instances come to (R3.18)', () => {
+describe('the drift list of a stack', () => {
+  it('groups instances under their block, with a summary (R3.18)', () => {
     const rows = list('terraform-drift/plan-drift.json').split('\n');
     const member = rows.findIndex((row) => /^~ restapi_object\.member +1 of 2 drifted$/.test(row));
     expect(member).toBeGreaterThan(0);
@@ -27,7 +27,7 @@ describe('the resources of a stack, as a list', () => {
     expect(rows.some((row) => /^~ module\.inner\.restapi_object\.child +drifted$/.test(row))).toBe(true);
   });
 
-  it('are named with what asks for something first, blocks as resources', () => {
+  it('sorts blocks and resources by urgency', () => {
     const rows = list('terraform-drift/plan-drift.json')
       .split('\n')
       .filter((row) => /^[~=+!*?-] /.test(row));
@@ -36,7 +36,7 @@ describe('the resources of a stack, as a list', () => {
     expect(rows.map(([mark]) => order.indexOf(mark ?? ''))).toEqual(rows.map(([mark]) => order.indexOf(mark ?? '')).toSorted((a, b) => a - b));
   });
 
-  it('say how a value comes to be shown, and no longer when all of them are', () => {
+  it('explains --show only while values are hidden', () => {
     const [, hint = ''] = /--show '([^']+)'/.exec(list('terraform-drift/plan-drift.json')) ?? [];
     expect(hint).toMatch(/^(?:restapi_object|local_file)#/);
     const shown: ShowPattern[] = ['api_data', 'api_response', 'data', 'content'].flatMap((name) =>
@@ -46,13 +46,13 @@ describe('the resources of a stack, as a list', () => {
     expect(list('terraform-drift/plan-drift.json', shown)).not.toContain('CANARY');
   });
 
-  it('are each by itself where they stand nowhere', () => {
+  it('lists resources without a block individually', () => {
     const of = { member: 'web', engine: 'pulumi', node: null, observedAt: '2026-11-30T12:00:00Z', read: 'refresh' } as const;
     const records = ['a', 'b'].map((address) => driftRecord({ ...of, address, status: 'in-sync' }));
     expect(driftText(readDocument({ member: 'web' }, records), { paint: painter(false) })).toBe('Member web: 2 in sync\n\n= a  in sync\n= b  in sync\n');
   });
 
-  it('stand below the name of their line where a plan has stacks, and the plan’s own come first', () => {
+  it('follows the plan’s own lines, under the stack’s line id', () => {
     const of = { node: null, observedAt: '2026-11-30T12:00:00Z', status: 'drifted' } as const;
     const records = [
       driftRecord({ ...of, member: 'net', engine: 'terraform', address: 'aws_vpc.main', read: 'plan' }),
@@ -81,7 +81,7 @@ describe('a list on a narrow screen', () => {
       { paint: painter(false), columns },
     );
 
-  it('breaks no word, and no row is longer than it but for what is copied', () => {
+  it('wraps between words and keeps addresses intact', () => {
     const rows = narrow(80).split('\n');
     expect(rows.filter((row) => row.length > 80)).toEqual([`~ ${long}`]);
     expect(rows.slice(rows.indexOf(`~ ${long}`)).slice(0, 3)).toEqual([`~ ${long}`, '    drifted', '    values.BANNER  "x" → "y"']);
@@ -89,14 +89,14 @@ describe('a list on a narrow screen', () => {
     expect(words(narrow(80))).toEqual(words(narrow(2_000)));
   });
 
-  it('has its states in one column, and reasons in words below them', () => {
+  it('aligns statuses and puts reasons below them', () => {
     const rows = narrow(80).split('\n');
     const at = rows.flatMap((row) => /^[=?~] \S+ +(?=in sync|not observed)/.exec(row)?.[0].length ?? []);
     expect(at).toHaveLength(3);
     expect(new Set(at).size).toBe(1);
     expect(rows).toContain('    it cannot be read');
     expect(narrow()).toContain('    not compared: ignored, marketing');
-    expect(narrow()).toContain('1 in sync (1 not wholly compared)');
+    expect(narrow()).toContain('1 in sync (1 partly compared)');
     expect(narrow()).not.toMatch(/filtered|cannot-read/);
   });
 });

@@ -23,31 +23,26 @@ const marks: Readonly<Record<Status, readonly [mark: string, tone: Parameters<Pa
   'not-observed': ['?', 'open', 'not observed'],
 };
 
-/** Why something was not looked at, or not all of it, as people read it. */
 const reasonWords: Readonly<Record<UnobservedReason, string>> = {
-  'not-reached': 'the read ended before its turn',
+  'not-reached': 'the read ended before reaching it',
   'read-failed': 'the read failed',
-  filtered: 'a flag or a setting leaves it out',
+  filtered: 'excluded by a flag or setting',
   'cannot-read': 'it cannot be read',
-  'in-motion': 'a run was at work on it',
-  'preview-failed': 'what it is to be is not known',
+  'in-motion': 'a run was changing it',
+  'preview-failed': 'its desired state is unknown',
 };
 
-/** How the rows are set: on a screen of so many columns, with addresses in a column of that width. */
+/** `columns` is the terminal's width, and `width` that of the address column. */
 interface Setting {
   readonly paint: Painter;
   readonly columns?: number | undefined;
   readonly width: number;
 }
 
-/** The room that the widest status takes behind its address. */
+/** Columns reserved for the status after the address. */
 const statusColumns = 18;
 
-/**
- * A drift document as a list for people: what asks for something first. Values stand in it where the document has them.
- *
- * @param next what can be done about it, a way a row.
- */
+/** Renders a drift document as a list, most urgent first, followed by the suggested commands in `next`. */
 export function driftText(
   document: ReadDocument,
   { paint, columns }: Pick<Screen, 'paint'> & { readonly columns?: number | undefined },
@@ -59,7 +54,7 @@ export function driftText(
   const partly = records.filter(({ status, attributesUnobserved }) => status === 'in-sync' && attributesUnobserved !== undefined).length;
   const found = statuses
     .filter((status) => counts[status] > 0)
-    .map((status) => `${counts[status]} ${marks[status][2]}${status === 'in-sync' && partly > 0 ? ` (${partly} not wholly compared)` : ''}`);
+    .map((status) => `${counts[status]} ${marks[status][2]}${status === 'in-sync' && partly > 0 ? ` (${partly} partly compared)` : ''}`);
   const ofOthers = Map.groupBy(
     records.filter((record) => record.member !== member),
     (record) => record.member,
@@ -82,11 +77,11 @@ export function driftText(
     ...(next.length === 0 ? [] : ['', ...next]),
     '',
   ];
-  // An address that is alone on its row is copied as it is.
+  // Do not wrap a lone address, so that it can be copied.
   return rows.map((row) => (/^\s*\S+ \S+$/.test(row) ? row : wrapLines(row, columns))).join('\n');
 }
 
-/** What a read of a plan says beside its records; that of another tool's document has been said by whoever read it. */
+/** Returns nothing for an ingested document, because `drift ingest` has already reported its notes. */
 export function notesOf(document: ReadDocument): readonly string[] {
   const { notes, input } = document as ReadDocument & { readonly notes?: readonly string[]; readonly input?: unknown };
   return input === undefined ? (notes ?? []) : [];
@@ -95,7 +90,7 @@ export function notesOf(document: ReadDocument): readonly string[] {
 const mostUrgentFirst = <T extends { readonly status: Status }>(all: readonly T[]): T[] =>
   all.toSorted((a, b) => rollUpOrder.indexOf(a.status) - rollUpOrder.indexOf(b.status));
 
-/** The resources of a stack, each below the block that it is an instance of, where that has several. */
+/** Lists a stack's resources, grouping the instances of each block. */
 function blockRows(records: readonly DriftRecord[], setting: Setting): string[] {
   const { paint, width } = setting;
   const blocks = rollUpByBlock(records).flatMap((block): Block[] =>
@@ -110,7 +105,7 @@ function blockRows(records: readonly DriftRecord[], setting: Setting): string[] 
   });
 }
 
-/** A block's node without the member and the root before it. */
+/** Strips the member and root prefix from a block's node. */
 function blockName({ node, records }: Block): string {
   const [first] = records;
   const member = first?.member ?? '';
@@ -118,15 +113,15 @@ function blockName({ node, records }: Block): string {
   return below === undefined ? (node ?? '') : (node ?? '').slice(below.length);
 }
 
-/** How the values of what differs come to be shown, where there are some that are not. */
+/** Explains how to reveal values, if any are hidden. */
 function showWords(records: readonly DriftRecord[], isOfTool: boolean, paint: Painter): string[] {
   for (const { resourceType: type, attributes = [] } of records) {
     const hidden = attributes.find(({ before, after, sensitive }) => before === undefined && after === undefined && sensitive !== true);
     const segments = hidden === undefined ? undefined : parseAttributePath(hidden.path);
     if (type === undefined || segments === undefined) continue;
     const listed = plain(formatShowPattern({ type, segments }));
-    const where = isOfTool ? `you list alone, as with --show '${listed}'` : `lockkeeper.yaml lists in drift.show alone, as ${listed}`;
-    return ['', paint('same', `Values are shown of what ${where}.`)];
+    const where = isOfTool ? `pass --show '${listed}'` : `add ${listed} to drift.show in lockkeeper.yaml`;
+    return ['', paint('same', `Values are hidden by default. To see one, ${where}.`)];
   }
   return [];
 }
@@ -134,7 +129,7 @@ function showWords(records: readonly DriftRecord[], isOfTool: boolean, paint: Pa
 function recordRows(record: DriftRecord, { paint, columns, width }: Setting): string[] {
   const [mark, tone, words] = marks[record.status];
   const address = plain(record.address);
-  // An address is copied as it is: what has no room behind it stands below it.
+  // Move the status to the next row rather than break a long address.
   const isLong = columns !== undefined && address.length > width && address.length + words.length + 4 > columns;
   return [
     ...(isLong ? [`${paint(tone, mark)} ${address}`, `    ${paint(tone, words)}`] : [`${paint(tone, mark)} ${address.padEnd(width)}  ${paint(tone, words)}`]),
@@ -144,7 +139,7 @@ function recordRows(record: DriftRecord, { paint, columns, width }: Setting): st
   ];
 }
 
-/** Why nobody knows how it is; or, of one that was looked at, what of it was not compared. */
+/** Explains why a resource, or some of its attributes, was not observed. */
 function reasonRows({ unobserved, attributesUnobserved }: DriftRecord, paint: Painter): string[] {
   const text = ({ reason, detail }: Unobserved): string => {
     if (detail === undefined) return reasonWords[reason];
@@ -156,19 +151,18 @@ function reasonRows({ unobserved, attributesUnobserved }: DriftRecord, paint: Pa
   ];
 }
 
-/** Since when, the last clean look, and which run wrote it last, where the read knows. */
 function sinceRows({ evidence = {} }: DriftRecord, paint: Painter): string[] {
   const { firstSeen, cleanAt, lastRun, pending } = evidence as Readonly<Record<string, unknown>>;
   const told = [
     ...(isTime(firstSeen) ? [`first seen ${formatUtc(firstSeen)}`] : []),
     ...(isTime(cleanAt) ? [`last clean ${formatUtc(cleanAt)}`] : []),
     ...(typeof lastRun === 'string' ? [`last written by run ${plain(lastRun.slice(0, 12))}`] : []),
-    ...(pending === true ? ['it has something pending, too: what was expected is not known in clear'] : []),
+    ...(pending === true ? ['the expected value is unknown because a change is also pending'] : []),
   ];
   return told.length === 0 ? [] : [`    ${paint('same', told.join(', '))}`];
 }
 
-/** What was expected, and what is there. */
+/** Formats `expected → live`. */
 function valuesText({ before, after, sensitive }: Attribute, paint: Painter): string {
   if (sensitive) return `  ${paint('same', '(sensitive)')}`;
   const text = (value: unknown): string => {

@@ -6,27 +6,22 @@ import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { policyFileIn } from '../checkout/policy-file.ts';
 import type { Invocation } from '../model/input.ts';
 
-/**
- * The attributes whose values may be shown: listed with --show, and by policy for the environment that --env names.
- *
- * @throws LockkeeperError USAGE, POLICY_INVALID.
- */
+/** Combines `--show` with the policy's `drift.show` for `--env`. @throws LockkeeperError USAGE, POLICY_INVALID */
 export function shownIn({ show = [], env }: Pick<Invocation, 'show' | 'env'>, cwd: string): ShowPattern[] {
   const typed = show.map((text) => {
     const shown = parseShowPattern(text);
     if (shown !== undefined) return shown;
-    const message = `--show takes a resource type, a # and a path in it, and not ${quoted(text)}.`;
-    throw new LockkeeperError({ code: 'USAGE', message, hint: "As in --show 'aws_instance#tags.Name'." });
+    const message = `--show expects <type>#<path>, but got ${quoted(text)}.`;
+    throw new LockkeeperError({ code: 'USAGE', message, hint: "Example: --show 'aws_instance#tags.Name'." });
   });
   if (env === undefined) return typed;
   const file = policyFileIn(cwd);
   const [problem] = file?.problems ?? [];
-  if (problem !== undefined) throw new LockkeeperError({ ...problem, hint: `Correct ${policyPath}: it says what may be shown.` });
+  if (problem !== undefined) throw new LockkeeperError({ ...problem, hint: `Fix ${policyPath}, which controls the values that may be shown.` });
   const listed = file?.policy === undefined ? [] : (environmentPolicy(file.policy, env).drift.show ?? []);
   return [...typed, ...listed.flatMap((text) => parseShowPattern(text) ?? [])];
 }
 
-/** Whether policy has a block for an environment, or it is one that there is without. */
 export function knowsEnvironment(env: string, cwd: string): boolean {
   const environments = policyFileIn(cwd)?.policy?.environments ?? {};
   return defaultEnvironments.includes(env) || Object.hasOwn(environments, env);

@@ -6,7 +6,6 @@ import type { LineReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
 import type { NewLine } from './line-text.ts';
 
-/** A resource that no plan manages, and the op that sees it. */
 export interface Unmanaged {
   readonly adapter: string;
   readonly op: string;
@@ -15,7 +14,7 @@ export interface Unmanaged {
   readonly label: string;
 }
 
-/** What a plan found that no line of it wants, each once: several lines may look at one place. */
+/** Lists the unmanaged resources in a plan report, without duplicates: several lines can report the same one. */
 export function unmanagedIn({ drift, lines }: { readonly drift: readonly DriftItem[]; readonly lines: readonly LineReport[] }): readonly Unmanaged[] {
   const wanted = new Set(lines.flatMap(({ adapter, changes }) => changes.map(({ key }) => JSON.stringify([adapter, key]))));
   const found = new Map<string, Unmanaged>();
@@ -26,11 +25,7 @@ export function unmanagedIn({ drift, lines }: { readonly drift: readonly DriftIt
   return [...found.values()];
 }
 
-/**
- * Those that are asked for, by key, label or id; all when nothing is named.
- *
- * @throws LockkeeperError USAGE for a name that none has, with those there are.
- */
+/** Selects resources by key, label or id, or all if `names` is empty. @throws LockkeeperError USAGE for an unknown name. */
 export function chosen(found: readonly Unmanaged[], names: readonly string[]): readonly Unmanaged[] {
   const named = (one: Unmanaged, name: string) => [one.key, one.label, one.id].includes(name);
   const missing = names.find((name) => !found.some((one) => named(one, name)));
@@ -38,19 +33,19 @@ export function chosen(found: readonly Unmanaged[], names: readonly string[]): r
   const keys = found.map(({ key }) => key);
   throw new LockkeeperError({
     code: 'USAGE',
-    message: `Nothing unmanaged is called ${missing}.`,
-    hint: keys.length === 0 ? 'Nothing is there that no plan manages.' : `There is ${listed(keys)}.`,
+    message: `No unmanaged resource matches ${missing}.`,
+    hint: keys.length === 0 ? 'The plan found no unmanaged resources.' : `You can adopt ${listed(keys)}.`,
     details: { adoptable: found.map(({ adapter, key, label }) => ({ adapter, key, label })) },
   });
 }
 
-/** A line, and the resources that it holds. */
+/** A new line and the keys of the resources it adopts. */
 export interface Taken {
   readonly line: NewLine;
   readonly keys: readonly string[];
 }
 
-/** Lines that hold what was found as it is, in one environment, under ids that are free; and what no line can hold. */
+/** Builds lines, with unused ids, that adopt the resources unchanged in one environment. `left` lists those that no line can express. */
 export function linesFor(
   found: readonly Unmanaged[],
   registry: Pick<OpRegistry, 'find'>,
@@ -73,7 +68,7 @@ export function linesFor(
   return { taken, left: found.filter(({ adapter, key }) => !held.has(JSON.stringify([adapter, key]))) };
 }
 
-/** A plan would put something in the place of `${…}`, and a masked key names nothing. */
+/** A key with `${…}` would be interpolated, and a masked key identifies no resource. */
 const isLiteral = (key: string): boolean => !key.includes('${') && !key.includes(redacted);
 
 function freeId({ id }: AdoptedLine, used: ReadonlySet<string>): string {

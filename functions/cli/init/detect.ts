@@ -5,18 +5,18 @@ import { isPlainMap } from '../../../shared/errors/quoted.ts';
 /** A provider that a starter plan has lines for. */
 export type Known = 'neon' | 'vercel' | 'clerk';
 
-/** What the files of a repository say about it. Values of variables are in none of it. */
+/** The providers detected in a repository. Contains no variable values. */
 export interface Detected {
   readonly found: readonly { readonly id: Known; readonly name: string; readonly evidence: readonly string[] }[];
-  /** Providers without an op of their own. */
+  /** Providers without a built-in adapter. */
   readonly unsupported: readonly { readonly name: string; readonly evidence: readonly string[]; readonly pointer: string }[];
-  /** Ids that the provider's own tool has left in its file. */
+  /** Ids from the providers' own CLI configuration files. */
   readonly ids: { readonly vercelProject?: string; readonly vercelTeam?: string; readonly neonProject?: string };
-  /** Names of an example file, which is written to be shown. */
+  /** Variable names from files such as `.env.example`, which are safe to show. */
   readonly variables: readonly string[];
 }
 
-/** How a provider shows: by packages, files, and variables of its own. */
+/** The packages, files and variables that indicate a provider. */
 interface Sign {
   readonly name: string;
   readonly packages: RegExp;
@@ -53,12 +53,11 @@ const others: readonly Sign[] = [
   { name: 'LaunchDarkly', packages: /launchdarkly/, files: [], variables: ['LAUNCHDARKLY_SDK_KEY', 'LAUNCHDARKLY_ACCESS_TOKEN'] },
 ];
 
-const pointer = 'There is no op of this provider: `http.resource` and `http.list_item` reach any JSON API, an adapter of your own does the rest.';
+const pointer = 'No built-in adapter supports this provider. Use `http.resource` or `http.list_item` for its JSON API, or write an adapter.';
 
-/** Bytes of a file that are looked at: what makes a repository of this kind stands near the top of small files. */
 const longest = 200_000;
 
-/** Looks at files below `folder` alone, and at no value in any of them that could be a secret. */
+/** Detects providers from the files in `folder`. Never returns a value that could be a secret. */
 export function detect(folder: string): Detected {
   const read = (path: string): string | undefined => textOf(join(folder, path));
   const packages = packagesIn(read('package.json'));
@@ -113,16 +112,16 @@ function packagesIn(text: string | undefined): string[] {
   return [dependencies, devDependencies].flatMap((names) => (isPlainMap(names) ? Object.keys(names) : [])).sort();
 }
 
-/** An id as the providers make them; anything else is left for a person to fill in. */
+/** Accepts only well-formed ids. The user fills in the rest. */
 function idIn<Name extends string>(json: Readonly<Record<string, unknown>>, field: string, name: Name): { readonly [each in Name]?: string } {
   const value = json[field];
   return typeof value === 'string' && /^[\w-]{3,80}$/.test(value) ? ({ [name]: value } as { [each in Name]: string }) : {};
 }
 
-/** Whether a variable is set in a `.env` file. Of what else stands there, nothing leaves: a line of a key may look like a name. */
+/** Tests for a known name instead of listing names, because a line of a multi-line secret can look like a variable. */
 const holds = (text: string | undefined, name: string): boolean => new RegExp(`^\\s*(?:export\\s+)?${name}\\s*=`, 'm').test(text ?? '');
 
-/** The names in an example file; a value over several lines is passed over. */
+/** Lists the variable names in an example file, skipping quoted multi-line values. */
 function exampleNames(text = ''): string[] {
   const names = text.replace(/=\s*(["'`])[\s\S]*?\1/g, '=').matchAll(/^[ \t]*(?:export[ \t]+)?([A-Z][A-Z0-9_]{1,60})[ \t]*=(?!=)/gm);
   return [...new Set([...names].map(([, name = '']) => name))];

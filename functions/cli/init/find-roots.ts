@@ -5,13 +5,13 @@ import { type Dependencies, remoteStates, stackReferenceNotes, unitDependencies 
 
 /** A stack to write a line for. */
 export interface FoundStack {
-  /** What its id is made from. */
+  /** The basis for the line's id. */
   readonly name: string;
   readonly adapter: 'terraform' | 'pulumi';
   readonly params: { readonly path: string } & Readonly<Record<string, PlanValue>>;
   /** Names of the stacks that run first. */
   readonly after?: readonly string[];
-  /** What a person has to check or add. */
+  /** Things that the user must check or add. */
   readonly notes: readonly string[];
 }
 

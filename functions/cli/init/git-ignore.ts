@@ -1,11 +1,7 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 
-/**
- * Has git ignore the state folder.
- *
- * @returns the line that is missing from `.gitignore`, undefined when git ignores the folder already or it lies elsewhere.
- */
+/** Returns the `.gitignore` entry to add for the state folder, or undefined if it is already listed or outside the project. */
 export function missingIgnore(cwd: string, stateDir: string): string | undefined {
   const name = stateDir.replace(/^\.\//, '').replace(/\/+$/, '');
   if (isAbsolute(name) || name.startsWith('..') || name === '') return undefined;
@@ -15,7 +11,6 @@ export function missingIgnore(cwd: string, stateDir: string): string | undefined
   return there.includes(name) ? undefined : `${name}/`;
 }
 
-/** Adds the line at the end; what is there stays as it is. */
 export function addIgnore(cwd: string, line: string): void {
   const text = ignored(cwd);
   const newline = text.includes('\r\n') ? '\r\n' : '\n';

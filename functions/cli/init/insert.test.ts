@@ -18,7 +18,7 @@ const second: NewLine = { id: 'branch-main', adapter: 'neon', op: 'branch', envi
 const head = 'version: 1\nproviders: { neon: { project: p-1 }, vercel: { project: p } }\n';
 const db = '{ id: db, adapter: neon, op: branch }';
 
-/** Ways to write a plan file that people use. */
+/** Common plan file layouts. */
 const files: Readonly<Record<string, string>> = {
   'a list that ends the file': `${head}changes:\n  - ${db}\n`,
   'no newline at the end': `${head}changes:\n  - ${db}`,
@@ -42,8 +42,8 @@ const files: Readonly<Record<string, string>> = {
   'a document that is ended': `---\n${head}changes:\n  - ${db}\n...\n`,
 };
 
-describe('lines added to a plan file', () => {
-  it.each(Object.entries(files))('%s: every byte stays, and the lines stand behind those that were there (R0.3)', (_, text) => {
+describe('appendLines', () => {
+  it.each(Object.entries(files))('%s: keeps every byte and appends after the existing lines (R0.3)', (_, text) => {
     const before = Buffer.from(text);
     const plan = readPlan(before, 'p.yaml', registry);
     expect(plan.problems).toEqual([]);
@@ -60,20 +60,20 @@ describe('lines added to a plan file', () => {
     expect(read.plan?.lines.at(-1)).toMatchObject({ params: { name: 'feat/x: y' } });
   });
 
-  it('end as the others of the file do', () => {
+  it('matches the file’s line endings', () => {
     const windows = withLines(Buffer.from(files['lines that end as Windows ends them'] ?? ''), [line], 'kept').toString();
     expect(windows.replaceAll('\r\n', '')).not.toMatch(/[\r\n]/);
     expect(withLines(Buffer.from(files['no newline at the end'] ?? ''), [line], 'kept').toString()).not.toMatch(/\n$/);
   });
 
-  it('twice stand one behind the other', () => {
+  it('appends in order when called twice', () => {
     const once = withLines(Buffer.from(files['no newline at the end'] ?? ''), [line], 'kept');
     const twice = readPlan(withLines(once, [second], 'kept'), 'p.yaml', registry);
     expect(twice.plan?.lines.map(({ id }) => id)).toEqual(['db', 'env-preview', 'branch-main']);
   });
 
-  it('are printed to be added by hand where the list is an alias', () => {
+  it('prints the lines to add manually if the list is an alias', () => {
     const aliased = `x: &lines []\nversion: 1\nchanges: *lines\n`;
-    expect(() => withLines(Buffer.from(aliased), [second], 'kept')).toThrow(/no line can be added/);
+    expect(() => withLines(Buffer.from(aliased), [second], 'kept')).toThrow(/Cannot append lines/);
   });
 });

@@ -3,11 +3,9 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { blockLines, flowText, type NewLine } from './line-text.ts';
 
 /**
- * The plan file with further lines at the end of `changes`. Every byte that was there stays, in its order: text is put between two of them,
- * indented and ended as the file does it.
- *
- * @param bytes a plan file that was read without a mistake.
- * @returns the file, and what was put between. @throws LockkeeperError USAGE for a list that is written in a way nothing can be added to: an alias, or no list at all.
+ * Appends lines to `changes` in a valid plan file. Keeps every existing byte, and matches the file's indentation and line endings.
+ * @returns the new file and the inserted text.
+ * @throws LockkeeperError USAGE if `changes` is an alias or not a list.
  */
 export function withLines(bytes: Buffer, lines: readonly NewLine[], remark: string): { readonly bytes: Buffer; readonly added: string } {
   const text = bytes.toString('utf8');
@@ -32,7 +30,7 @@ function inBrackets(text: string, changes: YAMLSeq, lines: readonly NewLine[]): 
   if (!close) throw cannotAdd(lines);
   const written = lines.map(flowText).join(', ');
   if (!last?.range) return { at: token.start.offset + 1, added: written };
-  // After the last item, before whatever follows it: a comma that ends the list, a comment, a line break.
+  // Insert directly after the last item and its trailing comma, before any comment or line break.
   const comma = /^\s*,/.test(text.slice(last.range[1], close.offset)) ? text.indexOf(',', last.range[1]) + 1 : undefined;
   return comma === undefined ? { at: last.range[1], added: `, ${written}` } : { at: comma, added: ` ${written},` };
 }
@@ -53,7 +51,7 @@ function inBlock(text: string, changes: YAMLSeq, lines: readonly NewLine[], rema
 
 const lineStart = (text: string, at: number): number => text.lastIndexOf('\n', at - 1) + 1;
 
-/** Where the line ends on which an item ends, its comment included: a value never shares it with what follows. */
+/** Returns the offset after the item's last line, including a trailing comment. */
 function endOfItem(text: string, at: number): number {
   if (text[at - 1] === '\n') return at;
   const end = text.indexOf('\n', at);
@@ -63,6 +61,6 @@ function endOfItem(text: string, at: number): number {
 const cannotAdd = (lines: readonly NewLine[]): LockkeeperError =>
   new LockkeeperError({
     code: 'USAGE',
-    message: '`changes` is written in a way that no line can be added to.',
-    hint: `Write it as a list, or add by hand: ${lines.map(flowText).join(' ')}`,
+    message: 'Cannot append lines to `changes` in its current form.',
+    hint: `Write it as a plain list, or add these manually: ${lines.map(flowText).join(' ')}`,
   });

@@ -1,6 +1,5 @@
 import type { PlanValue } from '../../../shared/model/config/plan.ts';
 
-/** A line to be written down. */
 export interface NewLine {
   readonly id: string;
   readonly adapter: string;
@@ -9,13 +8,13 @@ export interface NewLine {
   readonly params: Readonly<Record<string, PlanValue>>;
 }
 
-/** Words that YAML 1.1 or 1.2 reads as something else than a text. */
+/** Words that YAML 1.1 or 1.2 parses as booleans or null. */
 const notText = /^(true|false|yes|no|on|off|null|y|n|~)$/i;
 
-/** A text as YAML reads it back, plain where nothing in it means anything to YAML. */
+/** Formats a YAML string, quoted only if necessary. */
 export const scalarText = (text: string): string => (/^[A-Za-z_][\w./-]*$/.test(text) && !notText.test(text) ? text : JSON.stringify(text));
 
-/** A line on one line, for a list in brackets. */
+/** Formats a line in YAML flow style. */
 export const flowText = ({ params, ...head }: NewLine): string => flow({ ...head, ...params } as PlanValue);
 
 function flow(value: PlanValue): string {
@@ -27,7 +26,7 @@ function flow(value: PlanValue): string {
     .join(', ')} }`;
 }
 
-/** A line as a block: one key a line, and one entry a line in a map of entries. No newline at the end. */
+/** Formats a line in YAML block style, as rows without line endings. */
 export function blockLines({ id, adapter, op, environments, params }: NewLine): string[] {
   const head: Record<string, PlanValue> = { id, adapter, op, environments };
   const body = Object.entries({ ...head, ...params }).flatMap(([key, value]) => entryLines(key, value));

@@ -2,7 +2,7 @@ import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'no
 import { dirname, join, posix, relative } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 
-/** What `init` looks at. Paths are from the top of the repository, like a line's `path`. */
+/** The files that `init` scans. Paths are relative to the repository root, like a line's `path`. */
 export interface RepositoryFiles {
   /** The folder that the command runs in. */
   readonly start: string;

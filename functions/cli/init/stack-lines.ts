@@ -77,7 +77,7 @@ function withoutCycles(stacks: FoundStack[]): FoundStack[] {
   return withoutCycles(stacks.map((stack) => (cycle.includes(stack.name) ? unlinked(stack) : stack)));
 }
 
-/** A folder can hold several Atlantis projects, so what a project's root reads is only named. */
+/** A folder can hold several Atlantis projects, so dependencies on it are ambiguous and become notes. */
 function withDependencyNotes(project: FoundStack, roots: readonly FoundStack[]): FoundStack {
   const root = roots.find(({ params }) => params.path === project.params.path);
   const matched = (root?.after ?? []).map((folder) => `It reads the stack in ${folder}. Check that \`depends_on\` names its line.`);

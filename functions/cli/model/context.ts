@@ -1,10 +1,9 @@
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 
-/** Tells that something is going on. */
 export interface Progress {
-  /** `step` names what is being done, `detail` how far it is. */
+  /** Reports the current step, such as "Applying", and a detail such as "2 of 5 lines". */
   show(step: string, detail?: string): void;
-  /** Takes the line away, before anything else is written. */
+  /** Erases the progress line before other output. */
   clear(): void;
 }
 

@@ -1,9 +1,9 @@
-/** Ctrl-C, or the end of the terminal: the command stops waiting. */
+/** Thrown when the context's signal aborts a wait, as on Ctrl-C. */
 export class Interrupted extends Error {
   override readonly name = 'Interrupted';
-  /** The run that stays where it is; undefined when none was started. */
+  /** The id of the unfinished run, if one was started. */
   readonly run: string | undefined;
-  /** What becomes of it, and how to look at it, where the usual sentence does not hold. */
+  /** Replaces the default advice on how to resume. */
   readonly hint: string | undefined;
 
   constructor(run?: string, hint?: string) {

@@ -1,25 +1,25 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import type { Painter } from '../../../shared/render/terminal/paint.ts';
 
-/** What text is made for. */
+/** Rendering settings for text output. */
 export interface Screen {
   readonly paint: Painter;
   readonly colour: boolean;
-  /** Columns. */
+  /** The layout width in columns. */
   readonly width: number;
-  /** Columns of the terminal; absent where there is none, so that nothing is broken for a program that reads along. */
+  /** The width to wrap at. Unset if the output is not a terminal, so that piped text is not wrapped. */
   readonly columns?: number;
 }
 
-/** What a command comes to, for a person and for a program. */
+/** A command's result as data, with functions that render it as text. */
 export interface Answer {
   readonly exit: number;
-  /** Why the exit code is not 0; there exactly then. */
+  /** Set exactly when `exit` is not 0. */
   readonly problem?: Problem;
-  /** The fields of the envelope beside `ok`, `command` and `error`. */
+  /** The fields of the JSON output other than `ok`, `command` and `error`. */
   readonly document: Readonly<Record<string, unknown>>;
   readonly text: (screen: Screen) => string;
-  /** The same text in pieces, where it may be too long to lie in memory beside what it is made of. */
+  /** The text in chunks, for output too large to build in memory. */
   readonly pieces?: (screen: Screen) => Iterable<string>;
   /** Messages for stderr, for commands whose stdout must stay machine-readable. */
   readonly diagnostics?: (screen: Screen) => { readonly error: Problem | undefined; readonly notes: readonly string[] };

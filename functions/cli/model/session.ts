@@ -1,18 +1,18 @@
 import type { Objects } from '../../../shared/ports/objects.ts';
 import type { BasePorts } from '../../../shared/runtime/ports.ts';
 
-/** What a command reads and starts runs through: the ports, on whatever endpoints the variables name. */
+/** The ports through which commands access state. */
 export type Store = BasePorts & { readonly objects: Objects };
 
-/** A folder in use: by a stack in this process, or by one that another command started and we use with it. */
+/** Open state. `holds` is true if this process serves it, and false if another process or an installation does. */
 export interface Session {
   readonly holds: boolean;
   readonly store: Store;
-  /** When this process began to hold the folder, epoch ms: whatever is older and still at work was left by somebody else. */
+  /** When this process began serving the state, in epoch ms. Older active runs were interrupted. */
   readonly since: number;
-  /** Waits for commands that are attached, then stops the stack. */
+  /** Waits for attached commands, then stops the emulator. */
   close(): Promise<void>;
-  /** Stops it now; attached commands take the folder over. */
+  /** Stops the emulator immediately. An attached command takes over. */
   abandon(): Promise<void>;
 }
 

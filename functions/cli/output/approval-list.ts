@@ -7,24 +7,23 @@ import type { PendingApproval } from '../../../shared/store/approvals/find-reque
 import type { Screen } from '../model/result.ts';
 import { type Typed, withFlags } from './next-command.ts';
 
-/** One open question, as it is listed. */
+/** A pending approval, as `runs` and `show` list it. */
 export interface ListedQuestion {
   readonly digest: string;
   readonly expiresAt: string;
   readonly run: string;
-  /** What its run is: `apply`, `destroy`, `prune`, `undo`. */
+  /** `apply`, `destroy`, `prune` or `undo`. */
   readonly kind: string;
   readonly environment: string;
   readonly scope: string;
-  /** Who has approved it so far, where more than one person must; and how many must. */
+  /** Set if more than one approval is required. */
   readonly approvals?: Approvals;
-  /** Who has approved it, where that is enough: a freeze keeps it, or it is about to go on. */
+  /** The approvers, once there are enough. The run is then blocked by a freeze or about to resume. */
   readonly approved?: readonly string[];
-  /** The freeze that keeps it. */
+  /** The freeze that blocks the run. */
   readonly frozen?: Freeze;
 }
 
-/** @param frozen of what its run writes, where anything is. */
 export const listedQuestion = ({ digest, expiresAt, run }: PendingApproval, frozen?: Freeze): ListedQuestion => ({
   digest,
   expiresAt: new Date(expiresAt).toISOString(),
@@ -36,7 +35,7 @@ export const listedQuestion = ({ digest, expiresAt, run }: PendingApproval, froz
   ...(frozen ? { frozen } : {}),
 });
 
-/** What a run is called in a list: an undo goes the way of a prune, and is another thing to whoever reads of it. */
+/** An undo is stored as a prune, but is shown to users as an undo. */
 export const runKindOf = ({ kind, intent, options }: Pick<Run, 'kind' | 'intent' | 'options'>): string =>
   options.undo === undefined ? (kind ?? intent) : 'undo';
 
@@ -45,7 +44,7 @@ function approvalsOf({ question, approvals, required = 1 }: PendingApproval['run
   return { ...(given.required > 1 && { approvals: given }), ...(given.by.length >= given.required && { approved: given.by }) };
 }
 
-/** `? 3f2a9c81e4d0  apply    production/main  until 2026-01-06 09:00 UTC  run 5d41402abc4b`, and what to type below it. */
+/** Formats `? 3f2a9c81e4d0  apply    production/main  until 2026-01-06 09:00 UTC  run 5d41402abc4b`, followed by the next commands. */
 function questionTexts(question: ListedQuestion, { paint }: Pick<Screen, 'paint'>, typed: Typed): string[] {
   const { digest, expiresAt, run, kind, environment, scope, approvals, approved, frozen } = question;
   const place = `${plain(environment)}/${plain(scope)}`;
@@ -57,18 +56,17 @@ function questionTexts(question: ListedQuestion, { paint }: Pick<Screen, 'paint'
     return [row, ...some, command(`approve ${short}`), command(`reject ${short}`)];
   }
   const by = approved.length > 0 ? `Approved by ${approved.map((name) => plain(name)).join(', ')}` : 'Approved';
-  if (!frozen) return [row, `      ${by}, and about to go on`];
-  const early = Date.parse(frozen.until) > Date.parse(expiresAt) ? '; it runs out before that' : '';
-  return [row, `      ${by}; waits for the end of the freeze${early}`, command(`unfreeze ${frozen.environment}`), command(`withdraw ${short}`)];
+  if (!frozen) return [row, `      ${by}; about to resume`];
+  const early = Date.parse(frozen.until) > Date.parse(expiresAt) ? ', but the plan expires first' : '';
+  return [row, `      ${by}; waiting for the freeze to end${early}`, command(`unfreeze ${frozen.environment}`), command(`withdraw ${short}`)];
 }
 
-/** Open questions with a heading, and what to do about each; nothing where there are none. */
 export function questionsTexts(questions: readonly ListedQuestion[], screen: Pick<Screen, 'paint'>, typed: Typed): string[] {
   const rows = (title: string, listed: readonly ListedQuestion[]) =>
     listed.length === 0 ? [] : [title, ...listed.flatMap((one) => questionTexts(one, screen, typed)), ''];
   return [
     ...rows(
-      'Waits for an answer:',
+      'Waiting for approval:',
       questions.filter(({ approved }) => !approved),
     ),
     ...rows(

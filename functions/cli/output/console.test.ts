@@ -19,7 +19,7 @@ function heard(terminal: boolean, colour = true) {
   return { said, console: createConsole({ stdout: way('stdout'), stderr: way('stderr'), redactor, colour }) };
 }
 
-it('masks whatever leaves it, also in pieces (R1.13)', () => {
+it('masks secrets, even across writes (R1.13)', () => {
   const { said, console } = heard(false);
   console.result(`a ${secret.slice(0, 9)}`);
   console.result(`${secret.slice(9)} b`);
@@ -31,19 +31,19 @@ it('masks whatever leaves it, also in pieces (R1.13)', () => {
   expect(said.stderr).toBe('note [REDACTED]\nerror [REDACTED]\nstep [REDACTED]\n');
 });
 
-it('writes one document that parses, masked as a value', () => {
+it('writes masked, valid JSON', () => {
   const { said, console } = heard(false);
   console.document({ status: secret, text: `"${secret}"`, [secret]: 1 });
   expect(JSON.parse(said.stdout)).toEqual({ status: secret, text: '"[REDACTED]"', '[REDACTED]': 1 });
 });
 
-it('uses colour on a terminal alone, and not there when it is not wanted', () => {
+it('uses color only on a terminal, unless disabled', () => {
   expect(heard(true).console.screen).toMatchObject({ colour: true, width: 40 });
   expect(heard(true, false).console.screen.colour).toBe(false);
   expect(heard(false).console.screen.colour).toBe(false);
 });
 
-it('writes over one line of progress on a terminal, and takes it away before anything else', () => {
+it('overwrites the progress line on a terminal, and clears it before other output', () => {
   const { said, console } = heard(true);
   console.progress.show('Applying', '1 of 3 lines');
   console.progress.show('Applying', '1 of 3 lines');
@@ -54,14 +54,13 @@ it('writes over one line of progress on a terminal, and takes it away before any
   expect(said.stderr).toBe(`${clear}Applying: 1 of 3 lines${clear}Applying: ${'x'.repeat(28)}…${clear}done\n`);
 });
 
-it('elsewhere writes a line for each step, once', () => {
+it('prints each step once in a pipe', () => {
   const { said, console } = heard(false);
   for (const detail of ['1', '2', '3']) console.progress.show('Applying', detail);
   console.progress.show('Finishing');
   expect(said.stderr).toBe('Applying: 1\nFinishing\n');
 });
 
-/** A stdout whose writes are taken over, and the notes that come of them. */
 function taken(debug: boolean) {
   const notes: string[] = [];
   const passed: string[] = [];
@@ -76,24 +75,24 @@ function taken(debug: boolean) {
   return { stdout, notes, passed, log };
 }
 
-it('keeps what functions print out of the result, and tells of their errors', () => {
+it('hides function logs except errors', () => {
   const { stdout, notes, passed, log } = taken(false);
   stdout.write('{"level":"info","message":"swept"}\n');
   stdout.write('{"level":"error","message":"a job failed","code":"INTERNAL"}\n');
   stdout.write('not JSON\nnull\n');
   log('an emulator spoke');
   expect(passed.join('')).toBe('');
-  expect(notes).toEqual(['a job failed (INTERNAL). LOCKKEEPER_DEBUG=1 shows more.']);
+  expect(notes).toEqual(['a job failed (INTERNAL). Set LOCKKEEPER_DEBUG=1 for details.']);
 });
 
-it('shows all of it to somebody who debugs', () => {
+it('shows all function logs in debug mode', () => {
   const { stdout, notes, log } = taken(true);
   stdout.write('{"level":"info","message":"swept"}\n');
   log('an emulator spoke', 'why');
   expect(notes).toEqual(['{"level":"info","message":"swept"}', 'an emulator spoke: why']);
 });
 
-it('still says when it has written', async () => {
+it('still calls the write callback', async () => {
   const { stdout } = taken(false);
   await new Promise<void>((resolve) => void stdout.write('', resolve));
 });

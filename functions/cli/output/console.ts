@@ -7,27 +7,25 @@ import type { Progress } from '../model/context.ts';
 import type { Screen } from '../model/result.ts';
 import { createProgress } from './progress.ts';
 
-/** One of the two ways out, as far as it is used. */
 export interface Way {
   write(text: string): unknown;
   readonly isTTY?: boolean;
   readonly columns?: number;
 }
 
-/** Where a command speaks. Everything is masked on its way out (I1). */
+/** The CLI's stdout and stderr. Masks secrets in everything it writes (I1). */
 export interface Console {
-  /** How results are to be rendered. */
   readonly screen: Screen;
-  /** The result, for a person. */
+  /** Writes text to stdout. */
   result(text: string): void;
-  /** The result, for a program: masked as a value, then serialised once. */
+  /** Writes JSON to stdout. Masks before serializing, so that the JSON stays valid. */
   document(value: unknown): void;
-  /** One line on stderr. */
+  /** Writes one line to stderr. */
   note(text: string): void;
-  /** A problem, on stderr. */
+  /** Renders an error for stderr. */
   complain(text: (screen: Screen) => string): void;
   readonly progress: Progress;
-  /** Lets out what was held back because it could have been the beginning of a secret. */
+  /** Flushes text that was buffered because it could be the start of a secret. */
   end(): void;
 }
 
@@ -35,7 +33,7 @@ export interface ConsoleOptions {
   readonly stdout: Way;
   readonly stderr: Way;
   readonly redactor: Redactor;
-  /** False: no colour even on a terminal (`NO_COLOR`). */
+  /** False disables color on a terminal too (`NO_COLOR`). */
   readonly colour: boolean;
 }
 

@@ -19,11 +19,11 @@ it('holds the command’s own fields in success and failure alike', () => {
   expect(envelopeOf('plan', { exit: 1, document: { lines: [] }, problem })).toMatchObject({ ok: false, lines: [], error: { code: 'LOCK_HELD' } });
 });
 
-it('lets details add to code, message and hint, and never stand over them', () => {
+it('does not let details overwrite the code, message or hint', () => {
   expect(failureEnvelope(null, problem)).toEqual({ ok: false, command: null, error: { holder: 'r', code: 'LOCK_HELD', message: 'm', hint: 'h' } });
 });
 
-it('says where in the file a mistake is', () => {
+it('includes the error’s position', () => {
   const at = { file: 'p.yaml', line: 1, column: 2 };
   expect(failureEnvelope('validate', { code: 'PLAN_PARSE', message: 'm', at })).toEqual({
     ok: false,

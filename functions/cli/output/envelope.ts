@@ -2,7 +2,7 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/errors/quoted.ts';
 import type { Answer } from '../model/result.ts';
 
-/** `--json`'s one document. `ok` is true exactly when the exit code is 0; `error` is there exactly when it is not. */
+/** The output of `--json`. `ok` is true exactly when the exit code is 0; otherwise `error` is set. */
 export type Envelope =
   | { readonly ok: true; readonly command: string }
   | { readonly ok: false; readonly command: string | null; readonly error: { readonly code: string; readonly message: string; readonly hint?: string } };
@@ -10,21 +10,20 @@ export type Envelope =
 export function envelopeOf(command: string, { exit, problem, document }: Pick<Answer, 'exit' | 'problem' | 'document'>): Envelope {
   const fields = Object.entries(withErrorCodes(document)).filter(([name]) => !['ok', 'command', 'error'].includes(name));
   if (exit === 0) return { ok: true, command, ...Object.fromEntries(fields) };
-  const error = errorOf(problem ?? { code: 'INTERNAL', message: `The command ended with ${exit} and did not say why.` });
+  const error = errorOf(problem ?? { code: 'INTERNAL', message: `The command exited with ${exit} without reporting an error.` });
   return { ok: false, command, error, ...Object.fromEntries(fields) };
 }
 
-/** Each line that has a problem also carries its code as `errorCode` (R0.8), in a plan and in a receipt. */
+/** Copies each line's problem code to `errorCode`, in plans and receipts. */
 function withErrorCodes(document: Answer['document']): Answer['document'] {
   const { lines, receipt } = document;
   const coded = (line: unknown): unknown => (isPlainMap(line) && isPlainMap(line['problem']) ? { ...line, errorCode: line['problem']['code'] } : line);
   return { ...document, ...(Array.isArray(lines) && { lines: lines.map(coded) }), ...(isPlainMap(receipt) && { receipt: withErrorCodes(receipt) }) };
 }
 
-/** The envelope of a command that stopped. */
 export const failureEnvelope = (command: string | null, problem: Problem): Envelope => ({ ok: false, command, error: errorOf(problem) });
 
-/** Details never stand over code, message or hint. */
+/** Details cannot overwrite the code, message or hint. */
 function errorOf({ code, message, hint, at, details }: Problem) {
   return { ...details, ...(at ? { at } : {}), code, message, ...(hint === undefined ? {} : { hint }) };
 }

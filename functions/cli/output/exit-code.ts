@@ -8,7 +8,6 @@ import { failedLines, waitsForManualStep } from '../../../shared/render/text/out
 import { frozenProblem } from '../../../shared/store/freezes/active-freeze.ts';
 import { answersTo, goesOnText, type Typed } from './next-command.ts';
 
-/** How a run ends a command, by its status, where lines were worked on. */
 export const byStatus: Readonly<Record<RunStatus, number>> = {
   complete: 0,
   partial: 0,
@@ -22,33 +21,26 @@ export const byStatus: Readonly<Record<RunStatus, number>> = {
   'fenced-out': 3,
 };
 
-/** Ctrl-C, as shells count it: 128 and the signal's number. */
+/** The shell convention: 128 + SIGINT. */
 export const interruptedExit = 130;
 
-/**
- * How a command exits that ran this run. A code decides when the run stopped on it before any line was worked on; a line that
- * fails makes 1 whatever its code (design 5).
- */
+/** A run that failed before processing any line exits with its error's exit code. A failed line always gives 1. */
 export function exitOfReport(report: RunReport): number {
   if (report.problem && report.lines.length === 0) return codes[report.problem.code].exit;
   if (waitsForManualStep(report)) return codes.MANUAL_STEP_PENDING.exit;
   return byStatus[report.status];
 }
 
-/**
- * What a report that does not end with 0 says of the reason.
- *
- * @param typed the flags by which the next command finds the same run.
- */
+/** Picks the problem that explains a nonzero exit code. */
 export function problemOfReport(report: RunReport, typed?: Typed): Problem {
   const decided = problemOfQuestion(report, typed);
   if (decided) return decided;
   const waiting = waitsForManualStep(report) ? report.lines.find((line) => line.manual)?.problem : undefined;
   const found = waiting ?? report.problem ?? failedLines(report)[0]?.problem ?? report.lines.find((line) => line.problem)?.problem;
-  return found ?? { code: 'INTERNAL', message: `Run ${report.run} ended as ${report.status} and did not say why.` };
+  return found ?? { code: 'INTERNAL', message: `Run ${report.run} ended as ${report.status} without reporting an error.` };
 }
 
-/** The reason of a run that stands, or ended, at its question. */
+/** Explains a run that is awaiting approval, blocked by a freeze, rejected or expired. */
 function problemOfQuestion(report: RunReport, typed?: Typed): Problem | undefined {
   const { status, kind, run, question, decisions, stays, problem } = report;
   const plan = question ? `plan ${question.digest.slice(0, 12)}` : 'the plan';
@@ -57,36 +49,35 @@ function problemOfQuestion(report: RunReport, typed?: Typed): Problem | undefine
     const { code, message } = frozenProblem(kept);
     return {
       code,
-      message: `${capital(plan)} is approved, and ${message}`,
+      message: `${capital(plan)} is approved, but ${message}`,
       hint: expiresDuringFreeze(report)
-        ? `It runs out before the freeze ends, at ${formatUtc(question?.expiresAt ?? '')}. \`lockkeeper unfreeze ${kept.environment}\` ends the freeze before; ${retryApprovalHint(report)}`
-        : `${typed ? `${goesOnText(typed)} ` : ''}\`lockkeeper unfreeze ${kept.environment}\` ends it before.`,
+        ? `The plan expires at ${formatUtc(question?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper unfreeze ${kept.environment}\`. Otherwise, ${retryApprovalHint(report)}`
+        : `${typed ? `${goesOnText(typed)} ` : ''}To end the freeze early, run \`lockkeeper unfreeze ${kept.environment}\`.`,
     };
   }
   if (status === 'awaiting') {
     const commands = typed && question && answersTo(question.digest, typed);
-    const hint = commands ? { hint: `Type \`${commands.approve}\` or \`${commands.reject}\`.` } : {};
+    const hint = commands ? { hint: `Run \`${commands.approve}\` or \`${commands.reject}\`.` } : {};
     const approved = question && question.approvedBy !== undefined ? approvalsText(question) : undefined;
-    const message = approved === undefined ? `Nobody has approved ${plan} yet.` : `Not enough people have approved ${plan} yet: ${approved}.`;
+    const message = approved === undefined ? `${capital(plan)} is waiting for approval.` : `${capital(plan)} needs more approvals: ${approved}.`;
     return { code: 'ENV_NOT_APPROVED', message, ...hint };
   }
-  const nothing = `Nothing of it was ${isRemoval(kind) ? 'removed' : 'applied'};`;
-  const before = stays ? `What was applied before stays; \`lockkeeper undo ${run.slice(0, 12)}\` removes what it created,` : nothing;
-  const hint = `${before} \`lockkeeper retry ${run.slice(0, 12)}\` plans and asks again.`;
+  const nothing = `Nothing was ${isRemoval(kind) ? 'removed' : 'applied'}.`;
+  const before = stays ? `Changes applied earlier are kept. To delete what the run created, run \`lockkeeper undo ${run.slice(0, 12)}\`.` : nothing;
+  const hint = `${before} To request approval again, run \`lockkeeper retry ${run.slice(0, 12)}\`.`;
   if (status === 'rejected') {
-    const who = decisions?.find(({ verdict }) => verdict === 'reject')?.person ?? 'Somebody';
+    const who = decisions?.find(({ verdict }) => verdict === 'reject')?.person ?? 'An approver';
     return { code: 'REJECTED', message: `${who} rejected ${plan}.`, hint };
   }
   if (status !== 'expired') return undefined;
-  // Approved in time: what kept it is the run's own problem.
   return { code: 'EXPIRED', message: whyExpired(plan, problem, decisions), hint };
 }
 
-/** Approved in time, what kept it is the run's own problem. */
+/** If the plan was approved in time, the run's problem says what blocked it. */
 function whyExpired(plan: string, problem: Problem | undefined, decisions: RunReport['decisions'] = []): string {
-  if (problem?.code === 'FROZEN') return `${capital(plan)} was approved, and ran out while it was kept: ${problem.message}`;
+  if (problem?.code === 'FROZEN') return `${capital(plan)} was approved, but expired during a freeze: ${problem.message}`;
   if (problem?.code === 'EXPIRED') return problem.message;
-  return `${decisions.length > 0 ? 'Not enough people' : 'Nobody'} approved ${plan} in time.`;
+  return `${capital(plan)} expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}.`;
 }
 
 const capital = (words: string): string => `${words[0]?.toUpperCase()}${words.slice(1)}`;

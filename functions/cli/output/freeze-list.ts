@@ -5,7 +5,7 @@ import { freezeText } from '../../../shared/store/freezes/active-freeze.ts';
 import { type FreezePorts, readFreeze } from '../../../shared/store/freezes/freeze.ts';
 import type { Screen } from '../model/result.ts';
 
-/** The freezes that hold, of the environments that everybody has and of those that are listed. */
+/** Reads the active freezes of the default environments and of `environments`. */
 export async function freezesOf(ports: FreezePorts, repository: string, environments: readonly string[]): Promise<Freeze[]> {
   const names = [...new Set([...defaultEnvironments, ...environments])];
   return (await Promise.all(names.map((environment) => readFreeze(ports, repository, environment)))).filter((freeze) => freeze !== undefined);

@@ -1,10 +1,9 @@
 import type { Console } from './console.ts';
 
 /**
- * What functions and emulators print is not the command's result: they run in this process and write to its stdout, as they do
- * in AWS. It is shown on stderr when somebody debugs, and errors always; the rest is told by report and run log.
- *
- * @returns where the emulators log.
+ * Keeps the logs of emulated Lambda functions, which run in this process, out of stdout. Sends their errors to stderr, or all their logs in
+ * debug mode.
+ * @returns the emulator's debug logger.
  */
 export function functionOutput(stdout: NodeJS.WriteStream, console: Pick<Console, 'note'>, debug: boolean): (message: string, error?: unknown) => void {
   const passOn = stdout.write.bind(stdout);
@@ -38,5 +37,5 @@ const isError = (line: string): boolean => parsed(line).level === 'error';
 
 function shortened(line: string): string {
   const { message, code } = parsed(line);
-  return `${String(message)}${code === undefined ? '' : ` (${String(code)})`}. LOCKKEEPER_DEBUG=1 shows more.`;
+  return `${String(message)}${code === undefined ? '' : ` (${String(code)})`}. Set LOCKKEEPER_DEBUG=1 for details.`;
 }

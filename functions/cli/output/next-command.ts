@@ -3,16 +3,15 @@ import type { Problem } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Invocation } from '../model/input.ts';
 
-/** The flags that say which state a command is about: the next command needs the same. */
+/** The flags that a suggested command must repeat to act on the same state. */
 export type Typed = Pick<Invocation, 'sim' | 'stateDir' | 'stack' | 'local'> & Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan'>>;
 
-/** What to type to answer a question. */
 export interface AnswerCommands {
   readonly approve: string;
   readonly reject: string;
 }
 
-/** How much of a digest is typed: what a question is found by, and short enough to compare by eye. */
+/** The shortest digest prefix that commands accept. */
 const digits = 12;
 
 export function answersTo(digest: string, typed: Typed): AnswerCommands {
@@ -20,14 +19,14 @@ export function answersTo(digest: string, typed: Typed): AnswerCommands {
   return { approve: `lockkeeper approve ${rest}`, reject: `lockkeeper reject ${rest}` };
 }
 
-/** How what is approved goes on when its freeze is over: a deployed stack is always there, that of a folder only beside a command. */
+/** An installation resumes runs by itself. Local runs advance only while a command is running. */
 export const goesOnText = ({ stack }: Typed): string =>
-  stack === undefined ? 'When that is over, the next command here that sets something going lets it go on.' : 'It goes on by itself then.';
+  stack === undefined ? 'After the freeze, the next plan or apply in this folder resumes the run.' : 'The run resumes automatically after the freeze.';
 
 const aboutState =
   /`(lockkeeper (absorb|accept|adopt|apply|approve|cancel|confirm|destroy|diff|drift|freeze|log|plan|prune|receipt|recover|reconcile|recreate|reject|retry|runs|show|tool-output|undo|unfreeze|unsaved-state|withdraw)\b[^`]*)`/g;
 
-/** Commands that are about the place at hand, unless they name another. */
+/** Commands that also need the scope and plan file flags. */
 const aboutPlace: ReadonlySet<string> = new Set([
   'absorb',
   'accept',
@@ -43,10 +42,7 @@ const aboutPlace: ReadonlySet<string> = new Set([
   'recreate',
 ]);
 
-/**
- * A text as its commands can be pasted: every one that looks at or changes what is recorded gets the flags that were typed, and one that works
- * in a place those that lead there.
- */
+/** Adds the user's flags to each backquoted `lockkeeper` command in a text, so that it can be pasted. Keeps flags that a command already has. */
 export function withFlags(text: string, typed: Typed): string {
   return text.replaceAll(aboutState, (_whole, command: string, verb: string) => {
     const place = aboutPlace.has(verb) && !/ --(env|branch|pr)\b/.test(command) ? placeFlags(typed) : '';
@@ -55,7 +51,7 @@ export function withFlags(text: string, typed: Typed): string {
   });
 }
 
-/** A report whose every command can be pasted. */
+/** Applies `withFlags` to every message in a report. */
 export function reportAsTyped(report: RunReport, typedHere: Typed): RunReport {
   const typed = { ...typedHere, ...placeOfReport(report) };
   const text = (said: string): string => withFlags(said, typed);
@@ -74,7 +70,7 @@ export function reportAsTyped(report: RunReport, typedHere: Typed): RunReport {
   };
 }
 
-/** What a report says itself of its place: whoever reads it may be elsewhere. */
+/** Prefers the report's scope, because the user may be on another branch. */
 const placeOfReport = ({ environment, pullRequest }: RunReport): Partial<Typed> => ({
   ...(environment === 'preview' ? {} : { env: environment }),
   ...(pullRequest === undefined ? {} : { pr: pullRequest }),
@@ -87,7 +83,6 @@ function placeFlags({ env, branch, pr }: Typed): string {
 
 const planFlag = ({ plan }: Typed): string => (plan === undefined || plan === usualPlan ? '' : ` --plan ${quoted(plan)}`);
 
-/** The plan file that a command is about where none is named. */
 const usualPlan = 'release.plan.yaml';
 
 const branchFlag = (branch: string | undefined): string[] => (branch === undefined ? [] : ['--branch', quoted(branch)]);
@@ -102,5 +97,5 @@ function flagsOf({ sim, local, stateDir, stack }: Typed): string {
   return flags.map((flag) => ` ${flag}`).join('');
 }
 
-/** A word as a POSIX shell reads it back. */
+/** Quotes an argument for a POSIX shell. */
 const quoted = (word: string): string => (/^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);

@@ -4,7 +4,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { Screen } from '../model/result.ts';
 
-/** One finding a line, `file:line:column CODE message`, and what to do below it: once below several that say the same. */
+/** Formats each problem as `file:line:column CODE message` with its hint. Consecutive identical hints are printed once. */
 export function findingsText(findings: readonly Problem[], { paint, columns }: Pick<Screen, 'paint' | 'columns'>, opening = ''): string {
   const hints = findings.map(({ code, hint }) => plain(hint ?? codes[code].hint));
   const text = ({ code, message, at: place }: Problem, at: number): string => {
@@ -16,7 +16,7 @@ export function findingsText(findings: readonly Problem[], { paint, columns }: P
   return wrapLines(findings.map(text).join(''), columns);
 }
 
-/** What a command that stopped says: the problem, or each of them when there are several. */
+/** Formats a command's error, or each entry of `details.problems` if there are several. */
 export function errorText(problem: Problem, screen: Pick<Screen, 'paint' | 'columns'>): string {
   const all = problem.details?.['problems'];
   const problems = Array.isArray(all) ? (all as Problem[]) : [problem];

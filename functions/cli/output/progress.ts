@@ -1,6 +1,6 @@
 import type { Progress } from '../model/context.ts';
 
-/** On a terminal one line that is written over; elsewhere a line for each step, once, so that logs stay short. */
+/** On a terminal, overwrites one line. Elsewhere, prints each step once to keep logs short. */
 export function createProgress(write: (text: string) => void, terminal: boolean, columns: () => number): Progress {
   let shown = '';
   let step = '';

@@ -12,11 +12,7 @@ import type { PlanFacts } from '../runs/outcome.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
 import { answersTo, goesOnText, reportAsTyped, type Typed, withFlags } from './next-command.ts';
 
-/**
- * How a run's report is answered.
- *
- * @param typed the flags by which the next command finds the same run.
- */
+/** Converts a run's report to a command result. */
 export function runAnswer(report: RunReport, typed: Typed, facts?: PlanFacts): Answer {
   const exit = exitOfReport(report);
   const asks = report.status === 'awaiting' ? report.question : undefined;
@@ -36,7 +32,7 @@ export function runAnswer(report: RunReport, typed: Typed, facts?: PlanFacts): A
   };
 }
 
-/** The same for a command that has waited as long as it was told to. */
+/** Marks a result as failed because `--wait` timed out. */
 export const lateAnswer = (answer: Answer, problem: Problem): Answer => ({
   ...answer,
   exit: codes[problem.code].exit,
@@ -53,26 +49,22 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): Answer['do
     : { receipt: report, drift, warnings, ...manual };
 }
 
-/** No webhook reaches a terminal: a person tells that the event has happened. */
-const goesOn = 'Run the same command again, with the same flags, when what is waited for has happened.\n';
+/** Local runs receive no webhooks, so the user must resume them. */
+const goesOn = 'To continue, run the same command again once the event has happened, or use apply with --wait.\n';
 
-/** Who may answer. At a person's own machine nobody is looked up, so that the policy's people are named and not waited for (ADR 0058). */
+/** Local runs cannot verify identity, so the policy's approvers are shown but not enforced. */
 function decidesOf(question: NonNullable<RunReport['question']>, { stack }: Typed): { decides: string } {
   if (stack !== undefined) return { decides: approversText(question) };
   const { approvers } = question;
-  if (!approvers || approvers.length === 0) return { decides: 'you: on your own machine your own word is enough' };
-  return { decides: `${approvers.join(', ')} by your policy; on your own machine your own word is enough` };
+  if (!approvers || approvers.length === 0) return { decides: 'you (a local run needs only your approval)' };
+  return { decides: `${approvers.join(', ')} by policy, but a local run needs only your approval` };
 }
 
-/** What an apply of this plan would add to it: a question, or waiting for whoever is at work. A plan that comes to nothing asks nobody. */
+/** Warns if applying this plan would require approval or meet a held lease. */
 function factsText(report: RunReport, { requiresApproval, protects, lock }: PlanFacts, { paint, columns }: Screen): string {
   const where = protects.map((environment) => plain(environment)).join(', ');
   const asks = requiresApproval && report.status !== 'failed' && report.lines.some(({ status }) => status !== 'unchanged');
-  const approval = asks
-    ? `${paint('open', '?')} It writes where a person decides (${where}): apply plans it anew, and asks for an approval of exactly what that finds.\n`
-    : '';
-  const held = lock
-    ? `${paint('open', '?')} Run ${lock.holder} is at work in this scope since ${lock.acquiredAt}, until ${lock.expiresAt} at the latest.\n`
-    : '';
+  const approval = asks ? `${paint('open', '?')} Changes to ${where} require approval. Apply will plan again and request approval of that plan.\n` : '';
+  const held = lock ? `${paint('open', '?')} Run ${lock.holder} holds the lease of this scope (acquired ${lock.acquiredAt}, expires ${lock.expiresAt}).\n` : '';
   return wrapLines(approval + held, columns);
 }

@@ -7,18 +7,18 @@ import { outcomeOf } from '../../../shared/render/text/outcome.ts';
 import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
 import { exitOfReport } from './exit-code.ts';
 
-/** Exit code, conclusion and headline of each status a run ends with. The compiler sees to it that none is missing; each has a scenario (`test/scenarios/statuses.test.ts` names it). */
+/** The exit code, check conclusion and headline of every run status. `test/scenarios/statuses.test.ts` names a scenario for each. */
 const statuses: Readonly<Record<RunStatus, readonly [exit: number, conclusion: CheckConclusion, headline: string]>> = {
   complete: [0, 'success', '✅ Nothing to change'],
   partial: [0, 'neutral', '⏳ Nothing new applied'],
-  awaiting: [2, 'action_required', '⏳ Waits for approval'],
+  awaiting: [2, 'action_required', '⏳ Waiting for approval'],
   failed: [1, 'failure', '❌ Apply failed'],
   rejected: [1, 'failure', '⛔ Rejected'],
-  expired: [1, 'timed_out', '⏭️ Nobody approved in time'],
+  expired: [1, 'timed_out', '⏭️ Expired without approval'],
   cancelled: [1, 'cancelled', '⛔ Cancelled'],
   superseded: [0, 'neutral', '⏭️ Superseded'],
-  stale: [0, 'neutral', '⏭️ Older than what is applied'],
-  'fenced-out': [3, 'failure', '❌ Lost the lease'],
+  stale: [0, 'neutral', '⏭️ Newer commit already applied'],
+  'fenced-out': [3, 'failure', '❌ Lease lost'],
 };
 
 describe('each status that a run ends with', () => {
@@ -33,13 +33,13 @@ describe('each status that a run ends with', () => {
     },
   );
 
-  it('is told from every other by its headline', () => {
+  it('has a unique headline', () => {
     const told = Object.values(statuses).map(([, , headline]) => headline);
     expect(new Set(told).size).toBe(told.length);
   });
 });
 
-/** How a plan ends with a line of each status. */
+/** The exit code of a plan with a line in each status. */
 const planned: Readonly<Record<string, number>> = { create: 0, update: 0, unchanged: 0, adopt: 0, pending: 0, todo: 0, run: 0, blocked: 1, error: 1 };
 
 it.each(Object.entries(planned))('a plan with a line that is %s exits with %i (R1.40)', (status, exit) => {

@@ -19,7 +19,7 @@ beforeEach(async () => {
   expect(waiting).toMatchObject({ phase: 'waiting', outcome: 'partial' });
 });
 
-/** Stays with the run while the stack is at work beside. */
+/** Waits for the run while delivering queued messages. */
 async function stay(staying: Staying, signal: AbortSignal = new AbortController().signal) {
   const world = bench.world();
   const session = { holds: true, store: world, since: 0 };
@@ -37,8 +37,8 @@ async function stay(staying: Staying, signal: AbortSignal = new AbortController(
   return stayed;
 }
 
-describe('a command that stays with a run that waits for an event', () => {
-  it('has it look for the event itself where nobody hears of one, and goes on with it; a look writes nothing (R1.35, R1.49)', async () => {
+describe('waitForEvents', () => {
+  it('polls without writing if there are no webhooks, then resumes (R1.35, R1.49)', async () => {
     const before = bench.provider.writes.length;
     bench.clock.advance(1000);
     const looks = () => bench.provider.calls.filter(({ path }) => path.startsWith('deployments/')).length;
@@ -55,7 +55,7 @@ describe('a command that stays with a run that waits for an event', () => {
     expect(shown[0]).toContain('Waiting for deploy: line b, 0 of 600 s');
   });
 
-  it('learns that the event has failed: its line is skipped with EXTERNAL_FAILED, and what was applied stays (R1.49)', async () => {
+  it('skips the line with EXTERNAL_FAILED if the event fails, and keeps applied changes (R1.49)', async () => {
     bench.provider.deploy(commitOf('one'), 'failure');
     const { run } = await stay({ seconds: 600, lookEveryMs: 0 });
     expect(run.outcome).toBe('failed');
@@ -63,7 +63,7 @@ describe('a command that stays with a run that waits for an event', () => {
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
-  it('waits for as long as it was told to: WAIT_TIMEOUT, what was applied stays, and the event still resumes the run (R1.49)', async () => {
+  it('times out with WAIT_TIMEOUT, leaving the run able to resume (R1.49)', async () => {
     const { run, problem } = await stay({ seconds: 0, lookEveryMs: 0 });
     expect(problem).toMatchObject({ code: 'WAIT_TIMEOUT', message: expect.stringContaining('line b') });
     expect(run.phase).toBe('waiting');
@@ -73,14 +73,14 @@ describe('a command that stays with a run that waits for an event', () => {
     expect((await bench.run(run.id)).outcome).toBe('complete');
   });
 
-  it('only follows where somebody else hears of events: it asks for nothing', async () => {
+  it('does not poll the provider if webhooks deliver events', async () => {
     const calls = bench.provider.calls.length;
     const { problem } = await stay({ seconds: 0 });
     expect(problem?.code).toBe('WAIT_TIMEOUT');
     expect(bench.provider.calls.length).toBe(calls);
   });
 
-  it('leaves at Ctrl-C and says how it goes on', async () => {
+  it('stops on Ctrl-C and explains how to continue', async () => {
     const controller = new AbortController();
     controller.abort();
     await expect(stay({ seconds: 600, lookEveryMs: 0 }, controller.signal)).rejects.toThrow(Interrupted);

@@ -8,28 +8,25 @@ import { Interrupted } from '../model/interrupted.ts';
 import type { LastingSession } from '../model/session.ts';
 import { type Patience, restOf } from './await-run.ts';
 
-/** How a command stays with a run that waits for an event. */
 export interface Staying {
-  /** For how long, seconds. */
+  /** The timeout. */
   readonly seconds: number;
-  /** How often the run is asked to look for itself, ms: where nobody hears of events. Absent: somebody does. */
+  /** How often to make the run poll its provider. Omit if webhooks deliver the events. */
   readonly lookEveryMs?: number;
 }
 
 const tickMs = 500;
-/** How often a run on this machine looks for its event, ms: a request to the provider each. */
+/** Each poll is a request to the provider. */
 export const lookHereEveryMs = 3_000;
 
-/** What became of it: the run at rest, and why nobody waits any longer when it still waits itself. */
+/** `problem` is set if the wait timed out. */
 export interface Stayed {
   readonly run: Run;
   readonly problem?: Problem;
 }
 
 /**
- * Stays with a run until it waits for nothing more, for a person, or for longer than was asked for. Nothing runs meanwhile but this command; what
- * was applied stays, and the run goes on with the event whether anybody waits here or not (R1.49).
- *
+ * Waits until the run needs no more events, needs a user, or the timeout passes. A timeout leaves the run and its applied changes in place.
  * @throws Interrupted
  */
 export async function untilOver(sessions: LastingSession, rested: Run, patience: Patience, { seconds, lookEveryMs }: Staying): Promise<Stayed> {
@@ -62,9 +59,9 @@ async function waitingLines(sessions: LastingSession, run: Run): Promise<RunLine
 }
 
 function tooLate({ id }: Run, { spec, result }: RunLine, seconds: number): Problem {
-  const message = `After ${seconds} s, line ${spec.id} of run ${id.slice(0, 12)} still waits for ${result?.waitingFor ?? 'an event'}. What is applied stays.`;
-  return { code: 'WAIT_TIMEOUT', message, hint: 'The run goes on with the event; or run the same command again, with a longer --wait-timeout.' };
+  const message = `Timed out after ${seconds} s: line ${spec.id} of run ${id.slice(0, 12)} is still waiting for ${result?.waitingFor ?? 'an event'}. Applied changes are kept.`;
+  return { code: 'WAIT_TIMEOUT', message, hint: 'The run is still open. To keep waiting, run the same command with a longer --wait-timeout.' };
 }
 
 const goesOn = (here: boolean): string =>
-  here ? 'What is applied stays; the same command goes on where it stopped.' : 'It goes on in the stack when the event comes.';
+  here ? 'Applied changes are kept. Run the same command again to continue.' : 'The installation resumes the run when the event arrives.';

@@ -17,18 +17,16 @@ import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
 import type { LastingSession, Session, Store } from '../model/session.ts';
 import { isAnswered } from './decided-runs.ts';
 
-/** How one waits. */
 export interface Patience {
   readonly progress: Progress;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
-  /** How often one looks, ms; where every look costs a request, less often. */
+  /** The polling interval. */
   readonly everyMs?: number;
-  /** For how long one stays with a run that waits for another one's lease, seconds; absent: until it has it. */
+  /** How long to wait for another run's lease. Unlimited if omitted. */
   readonly leaseSeconds?: number;
 }
 
-/** How long `--wait` stays where nothing else is said, seconds. */
 export const defaultWait = 600;
 
 export const boundOf = ({ wait, waitTimeout }: Pick<Invocation, 'wait' | 'waitTimeout'>): Pick<Patience, 'leaseSeconds'> =>
@@ -38,14 +36,13 @@ const lookEveryMs = 100;
 const countEveryMs = 1_000;
 const wakeEveryMs = 1_000;
 
-/** A run that stands still until something outside happens: an event, or a person's answer. */
 export const rests = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting' || phase === 'awaiting';
 
 const isBeingSuperseded = ({ phase, stopping }: Run): boolean => phase === 'awaiting' && stopping?.cause === 'superseded';
 
-/** Whether it rests for good reason: a question counts when it can be answered, and is not the one that was. */
+/** An awaiting run counts as paused only once its approval request is stored and any decision just made has been processed. */
 async function isAtRest(store: Store, run: Run, answered: number | undefined): Promise<boolean> {
-  // One that a person has stopped has yet to hear of it.
+  // The run has not processed its cancellation yet.
   if (isCancelled(run) && run.phase !== 'done') return false;
   if (isBeingSuperseded(run)) return false;
   if (run.phase !== 'awaiting' || !run.question) return rests(run);
@@ -55,11 +52,10 @@ async function isAtRest(store: Store, run: Run, answered: number | undefined): P
 }
 
 /**
- * Waits until a run rests. One that is older than the stack was left by a process that is gone: it is woken until it moves,
- * which is harmless however often, rather than waiting for its messages to become visible again.
- *
- * @param answered number of the question that was answered: a run that is still parked at it has yet to go on.
- * @throws Interrupted; LockkeeperError NOT_FOUND when there is no such run.
+ * Polls until a run pauses or finishes. Wakes a run abandoned by an earlier process, which is safe to repeat and faster than the queue's
+ * visibility timeout.
+ * @param decidedRequest the number of the approval request that was just decided.
+ * @throws Interrupted; LockkeeperError NOT_FOUND, WAIT_TIMEOUT
  */
 export async function untilRest(
   sessions: LastingSession,
@@ -76,7 +72,7 @@ export async function untilRest(
     try {
       const session = sessions.current();
       const run = await readRun(session.store.table, id);
-      if (!run) throw new LockkeeperError({ code: 'NOT_FOUND', message: `There is no run ${id} any more.` });
+      if (!run) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} no longer exists.` });
       if (await isAtRest(session.store, run, answered)) return run;
       if (leaseSeconds !== undefined && run.waitsUntil !== undefined && run.phase === 'preparing' && Date.now() - began > leaseSeconds * 1000)
         throw leaseTaken(run, leaseSeconds);
@@ -100,10 +96,7 @@ export async function untilRest(
   }
 }
 
-/**
- * Whether a run stays at a question that was answered: its step has heard the answer, and a freeze keeps it there; or it has heard that the
- * answer was taken back. What the run says of a freeze was so when its step looked, and that may be over: then it is on its way.
- */
+/** Whether the run has processed a withdrawal, or is approved but blocked by a freeze. Reads the freeze again, because the run's copy may be out of date. */
 async function staysAnswered(store: Store, run: Run): Promise<boolean> {
   const { q, expiresAt } = approvalRequestOf(run);
   if (expiresAt <= store.clock.now()) return false;
@@ -114,11 +107,11 @@ async function staysAnswered(store: Store, run: Run): Promise<boolean> {
 }
 
 function leaseTaken({ id }: Run, seconds: number): LockkeeperError {
-  const message = `After ${seconds} s, run ${id.slice(0, 12)} still waits for another run to give the lease back.`;
-  return new LockkeeperError({ code: 'WAIT_TIMEOUT', message, hint: `It goes on by itself: \`lockkeeper log ${id.slice(0, 12)}\` tells how far it is.` });
+  const message = `Timed out after ${seconds} s: run ${id.slice(0, 12)} is still waiting for another run to release the lease.`;
+  return new LockkeeperError({ code: 'WAIT_TIMEOUT', message, hint: `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.` });
 }
 
-/** The same for the run a command is about: whoever interrupts it is told which run stays where it is. */
+/** Like `pollRun`, for the command's own run: an interruption reports the run's id. */
 export async function restOf(sessions: LastingSession, id: string, patience: Patience, answered?: number): Promise<Run> {
   return untilRest(sessions, id, patience, answered).catch((error: unknown) => {
     throw error instanceof Interrupted ? new Interrupted(id) : error;
@@ -133,15 +126,15 @@ export async function finishSuperseded(sessions: LastingSession, ids: readonly s
   }
 }
 
-/** Left by somebody else, and no step of it at work: its claim, like that of its lines, ends by itself. */
+/** Whether an earlier process started the run and no step holds a live claim on it. */
 const isLeft = (session: Session, run: Run): boolean =>
   session.holds && Date.parse(run.startedAt) < session.since && (run.step?.until ?? 0) < session.store.clock.now();
 
 const steps: Partial<Record<Run['phase'], string>> = {
   preparing: 'Preparing',
   planning: 'Planning',
-  awaiting: 'At its question',
-  guarding: 'Comparing with what was approved',
+  awaiting: 'Waiting for approval',
+  guarding: 'Checking the approved plan',
   applying: 'Applying',
   'rolling-back': 'Rolling back',
 };
@@ -157,7 +150,7 @@ function doneText(run: Run, lines: readonly RunLine[]): string {
   return lines.length === 0 ? `run ${run.id.slice(0, 8)}` : `${done} of ${count(lines.length, 'line')}, run ${run.id.slice(0, 8)}`;
 }
 
-/** Runs that are at work, oldest first: whoever has just taken the folder knows that nobody works on them. */
+/** Lists the runs that are neither paused nor finished, oldest first. */
 export async function openRuns(store: Store): Promise<Run[]> {
   const listed = await store.table.list({ index: 'due', partition: 'open' });
   const runs = await Promise.all(listed.map((item) => readRun(store.table, parseRun(item).id)));

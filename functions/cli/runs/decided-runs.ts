@@ -4,17 +4,16 @@ import { listPendingApprovals } from '../../../shared/store/approvals/find-reque
 import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts';
 import type { Store } from '../model/session.ts';
 
-/** Whether the person of this machine has answered the question that a run is parked at: one word is enough there, whatever policy says. */
+/** For local runs, one decision is enough regardless of the policy. */
 export async function isAnswered({ table }: Pick<Store, 'table'>, run: Run): Promise<boolean> {
   return (await readDecisions(table, { ...approvalRequestOf(run), run: run.id })).length > 0;
 }
 
-/** Whether a parked run goes on as soon as its step looks: it was answered, and no freeze keeps it where it is. */
 export async function isOnItsWay(store: Pick<Store, 'table' | 'clock'>, run: Run): Promise<boolean> {
   return (await isAnswered(store, run)) && !(await findActiveFreeze(store, run));
 }
 
-/** The runs of a repository that were answered, and are kept at their question. */
+/** Lists the runs that have a decision but are still in the awaiting phase. */
 export async function answeredRuns(store: Store, repository: string): Promise<Run[]> {
   const open = await listPendingApprovals(store, repository);
   const answered = await Promise.all(open.map(async ({ run }) => ((await isAnswered(store, run)) ? [run] : [])));

@@ -31,17 +31,17 @@ export async function awaitOutcome(
   return { report: await reportOfRun(store, run), facts: await planFacts(store, run), timeout: problem };
 }
 
-/** What only a plan tells. */
+/** Extra output of the `plan` command. */
 export interface PlanFacts {
   readonly planHash: string;
   readonly requiresApproval: boolean;
-  /** The protected environments that an apply of it would write: each has a say. */
+  /** The protected environments that an apply would change. */
   readonly protects: readonly string[];
-  /** Who is at work in the scope. A plan takes no lease, so it is somebody else. */
+  /** The scope's current lease. It belongs to another run, because a plan takes none. */
   readonly lock: { readonly holder: string; readonly acquiredAt: string; readonly expiresAt: string } | null;
 }
 
-/** The facts of a plan that has ended; undefined of any other run, and of a plan that found no plan file. */
+/** Returns undefined for other kinds of run, and if the plan file was not found. */
 export async function planFacts(store: Store, run: Run): Promise<PlanFacts | undefined> {
   const { intent, plan, protects = [] } = run;
   if (intent !== 'plan' || plan.hash === undefined) return undefined;

@@ -4,7 +4,7 @@ import { policyOf } from '../../../shared/policy/policy.ts';
 import { openWorkbench, repository } from '../../../test/support/ports/workbench.ts';
 import { reportOfRun } from './run-report.ts';
 
-it('a question says that its environment is frozen, whether its run has heard of that or not, and no longer than it is', async () => {
+it('reports the current freeze, even if the run’s copy is out of date', async () => {
   const bench = openWorkbench();
   bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });

@@ -6,11 +6,7 @@ import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts
 import { withApprovalProgress } from '../../../shared/store/runs/reports.ts';
 import type { Store } from '../model/session.ts';
 
-/**
- * The report of a run's newest round: what it did, or would do; and who has approved that so far.
- *
- * @throws LockkeeperError NOT_FOUND while there is none; RECEIPT_CORRUPT, RECEIPT_VERSION.
- */
+/** Loads the report of a run's latest round, with its current approvals. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT, RECEIPT_VERSION */
 export async function reportOfRun(
   store: Pick<Store, 'objects' | 'table' | 'clock'>,
   run: Pick<Run, 'id' | 'phase' | 'report' | 'question' | 'approvals' | 'frozen' | 'repository' | 'environment' | 'protects'>,
@@ -20,7 +16,7 @@ export async function reportOfRun(
   if (!stored) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${run.id} has no report: it is ${run.phase}.` });
   const report = parseReport(stored.body, run.id);
   if (!run.question || report.status !== 'awaiting') return report;
-  // Looked up here: what the run says of a freeze it says after it has parked, and it has yet to hear of one that is over.
+  // Read the freeze directly, because the run's copy lags when a freeze starts or ends.
   const { frozen: _told, ...parked } = run;
   const freeze = await findActiveFreeze(store, run);
   return withApprovalProgress(report, freeze ? { ...parked, frozen: { ...freeze, q: run.question.q } } : parked);
@@ -34,7 +30,7 @@ function parseReport(body: string, run: string): RunReport {
     throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} is not JSON.` }, { cause });
   }
   if (typeof report?.format !== 'number' || !Array.isArray(report.lines))
-    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} lacks what every report has.` });
+    throw new LockkeeperError({ code: 'RECEIPT_CORRUPT', message: `The report of run ${run} is missing required fields.` });
   if (report.format !== 1)
     throw new LockkeeperError({ code: 'RECEIPT_VERSION', message: `The report of run ${run} has format ${String(report.format)}; this version reads 1.` });
   return validateStoredReport(report as RunReport, `The report of run ${run}`);

@@ -28,20 +28,20 @@ const file = (text: string) => ({ path: 'release.plan.yaml', bytes: Buffer.from(
 const asked = reportOf({ status: 'awaiting', environment: 'production' });
 const release = (branch: string, scope: string) => ({ repository, folder, environment: 'production', scope, branch, sha });
 
-it('says nothing where the plan is the commit’s, of the default branch, or where nobody is asked', async () => {
+it('adds no note for a committed plan on the default branch, or when no approval is needed', async () => {
   const main = release(repository.defaultBranch, 'main');
   expect(await askedFrom(asked, main, file(plan), folder)).toEqual([]);
   expect(await askedFrom(reportOf(), release('feat', 'branch-feat'), file('other'), folder)).toEqual([]);
 });
 
-it('says that a plan file is not as its commit has it, and that a branch has a ledger beside the default branch’s', async () => {
+it('warns about an uncommitted plan file and a branch with its own ledger', async () => {
   expect(await askedFrom(asked, release('feat', 'branch-feat'), file('other'), folder)).toEqual([
-    `release.plan.yaml is not as commit ${sha.slice(0, 7)} has it: what is asked about goes by the file in this folder.`,
-    `This is branch feat: scope branch-feat of production has a ledger of its own, beside that of ${repository.defaultBranch}.`,
+    `release.plan.yaml differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`,
+    `You are on branch feat. Scope branch-feat of production has its own ledger, separate from that of ${repository.defaultBranch}.`,
   ]);
 });
 
-it('names the question whose place a run has taken, and no other', async () => {
+it('lists only the approval requests that the run superseded', async () => {
   const bench = openWorkbench();
   bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const ask = async (scope: string) => {
@@ -55,6 +55,6 @@ it('names the question whose place a run has taken, and no other', async () => {
   const open = await listPendingApprovals(bench.world(), repository.id);
   const next = await ask('main');
   expect(await endedBy(bench.world(), next, open)).toEqual([
-    expect.stringMatching(new RegExp(`^Plan [0-9a-f]{12} of run ${first.slice(0, 12)} is not open any more: this run took its place`)),
+    expect.stringMatching(new RegExp(`^This run supersedes plan [0-9a-f]{12} of run ${first.slice(0, 12)}, which can no longer be approved`)),
   ]);
 });

@@ -25,7 +25,7 @@ beforeEach(() => {
   store = { table: memoryTable().table, objects: memoryObjects().objects, queues: queues.queues, ids: countingIds(), clock, timing, log: quiet };
 });
 
-/** A session that has held the folder since now. */
+/** A session that starts now. */
 function session(holds: boolean): LastingSession {
   clock.advance(1_000);
   const current = { holds, store, since: clock.now(), close: async () => undefined, abandon: async () => undefined };
@@ -55,14 +55,14 @@ async function end(id: string): Promise<void> {
 const note = (text: string) => void notes.push(text);
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
 
-it('a run is open until it rests', async () => {
+it('lists a run as active until it pauses or finishes', async () => {
   const id = await start();
   expect((await openRuns(store)).map((run) => run.id)).toEqual([id]);
   await end(id);
   expect(await openRuns(store)).toEqual([]);
 });
 
-it('a run that was left is told of, woken and waited for', async () => {
+it('announces, wakes and waits for an interrupted run', async () => {
   const id = await start();
   const sessions = session(true);
   const before = queues.sent.length;
@@ -70,30 +70,30 @@ it('a run that was left is told of, woken and waited for', async () => {
   await expect.poll(() => queues.sent.length).toBeGreaterThan(before);
   await end(id);
   await finishing;
-  expect(notes).toEqual([`Run ${id.slice(0, 12)} (apply of preview, pr-1) was interrupted: it is finished first.`]);
+  expect(notes).toEqual([`Resuming interrupted run ${id.slice(0, 12)} (apply of preview, pr-1) first.`]);
 });
 
-it('beside another command nobody’s runs are taken for left ones', async () => {
+it('resumes nothing while attached to another process', async () => {
   await start();
   await finishLeftRuns(session(false), patience, note);
   expect(notes).toEqual([]);
 });
 
-it('a free lease is not waited for', async () => {
+it('does not wait for a free lease', async () => {
   expect(await whenBusy(session(true), scope, note)).toBe('fail');
 });
 
-it('a lease that was held before the folder was taken is waited for, and its run is asked to give it back', async () => {
+it('waits for a lease older than the session, and wakes its holder', async () => {
   const id = await start();
   await grantLease(store, scope, id);
   await end(id);
   const before = queues.sent.length;
   expect(await whenBusy(session(true), scope, note)).toBe('wait');
-  expect(notes.join()).toContain('ended without giving its lease back');
+  expect(notes.join()).toContain('ended without releasing its lease');
   expect(queues.sent.slice(before)).toMatchObject([{ queue: 'control', message: { run: id } }]);
 });
 
-it('a lease that another command holds now is not', async () => {
+it('does not wait for a lease that a live command holds', async () => {
   const sessions = session(true);
   clock.advance(1);
   await grantLease(store, scope, await start());
@@ -101,7 +101,7 @@ it('a lease that another command holds now is not', async () => {
   expect(await whenBusy(session(false), scope, note)).toBe('fail');
 });
 
-it('a lease that ran out is not waited for', async () => {
+it('does not wait for an expired lease', async () => {
   await grantLease(store, scope, await start());
   clock.advance(timing.leaseTtl + 1);
   expect(await whenBusy(session(true), scope, note)).toBe('fail');

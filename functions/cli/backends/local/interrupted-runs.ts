@@ -7,24 +7,19 @@ import { openRuns, type Patience, untilRest } from '../../runs/await-run.ts';
 import { wakeParked } from './wake-awaiting.ts';
 
 /**
- * Finishes the runs that an interrupted or killed command left, before anything new is started, and wakes those that wait for an
- * answer. Attached to another command, there is nothing to do: its runs are at work.
- *
- * @param spared digest of the question that the command itself is about to answer, or its beginning.
+ * Finishes the runs of interrupted or killed commands, then wakes those awaiting approval. Does nothing if another process serves the state.
+ * @param exceptDigest digest, or prefix, of the plan that this command is about to approve or reject.
  */
 export async function finishLeftRuns(sessions: LastingSession, patience: Patience, note: (text: string) => void, spared?: string): Promise<void> {
   if (!sessions.current().holds) return;
   for (const run of await openRuns(sessions.current().store)) {
-    note(`Run ${run.id.slice(0, 12)} (${run.intent} of ${run.environment}, ${run.scope}) was interrupted: it is finished first.`);
+    note(`Resuming interrupted run ${run.id.slice(0, 12)} (${run.intent} of ${run.environment}, ${run.scope}) first.`);
     await untilRest(sessions, run.id, patience);
   }
   await wakeParked(sessions, patience, note, spared);
 }
 
-/**
- * What a run does when the lease of its scope is taken. In a folder that was just taken nobody lives who holds it: one waits
- * until it has run out. Otherwise another command is at work, and this one is told so.
- */
+/** Chooses whether a new run waits or fails if the scope's lease is held. A lease older than this session has no live holder, so it is worth waiting for. */
 export async function whenBusy(sessions: LastingSession, scope: string, note: (text: string) => void): Promise<'wait' | 'fail'> {
   const { holds, since, store } = sessions.current();
   const lease = await readLease(store, scope);
@@ -32,7 +27,7 @@ export async function whenBusy(sessions: LastingSession, scope: string, note: (t
   const holder = await readRun(store.table, lease.holder);
   if (holder) await queueStep(store, holder);
   note(
-    `Run ${lease.holder.slice(0, 12)} ended without giving its lease back: it is taken over at ${formatUtc(new Date(lease.expiresAt).toISOString())} at the latest.`,
+    `Run ${lease.holder.slice(0, 12)} ended without releasing its lease. Waiting until ${formatUtc(new Date(lease.expiresAt).toISOString())} at the latest.`,
   );
   return 'wait';
 }

@@ -107,8 +107,8 @@ export async function confirmManualStep(selector: Selector, line: string, contex
     const { store } = sessions.current();
     const step = await findStep(store, scope, line);
     if ('done' in step) {
-      const how = step.done.how === 'confirmed' ? `as ${step.done.by ?? 'somebody'} confirmed` : 'as it was seen';
-      context.reporter.note(`Line ${line} has been done, ${how} at ${formatUtc(step.done.at)}: this confirmation changes nothing.`);
+      const how = step.done.how === 'confirmed' ? `confirmed by ${step.done.by ?? 'a user'}` : 'verified';
+      context.reporter.note(`Line ${line} was already ${how} at ${formatUtc(step.done.at)}. Nothing to confirm.`);
     } else await confirmStep(store, scope, step, attribution(store));
     const run = await restOf(sessions, 'done' in step ? step.run : step.run.id, polling);
     return { report: await reportOfRun(sessions.current().store, run) };
@@ -143,7 +143,6 @@ async function runSource(store: Store, { repository, environment, scope, branch,
   return { repository, plan, environment, scope, commit: sha, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
 }
 
-/** Puts the bytes of a plan file where a run reads them. */
 async function storedPlan(store: Store, { path, bytes }: PlanFile): Promise<Run['plan']> {
   const object = `plans/${createHash('sha256').update(bytes).digest('hex')}.yaml`;
   await store.objects.put(object, bytes.toString('utf8'), { ifAbsent: true });

@@ -10,18 +10,18 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(cwd, { recursive: true, force: true }));
 
-it('a folder that nobody can make is refused at once', { skip: process.platform !== 'linux' }, () => {
-  expect(() => stateFolder(cwd, '/proc/nope/deeper', false)).toThrow('/proc/nope/deeper cannot be used');
+it('fails promptly if the folder cannot be created', { skip: process.platform !== 'linux' }, () => {
+  expect(() => stateFolder(cwd, '/proc/nope/deeper', false)).toThrow('Cannot use the state folder /proc/nope/deeper');
 });
 
-it('a command that only reads makes no state folder, and leaves nothing of what it read instead', () => {
+it('creates no state folder for a read, and removes the temporary one', () => {
   const { folder, leave } = folderToRead(cwd, '.lockkeeper', true);
   expect(existsSync(folder)).toBe(true);
   leave();
   expect([existsSync(folder), existsSync(join(cwd, '.lockkeeper'))]).toEqual([false, false]);
 });
 
-it('a state that is there is what is read', () => {
+it('reads an existing state folder', () => {
   const made = stateFolder(cwd, '.lockkeeper', true);
   const { folder, leave } = folderToRead(cwd, '.lockkeeper', true);
   leave();

@@ -4,10 +4,8 @@ import { dirname, join, resolve } from 'node:path';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 
 /**
- * Makes the folder in which the embedded stack keeps its state: for its owner alone, and ignored by git. What `--sim` runs
- * against has a folder of its own inside, so that fake and real never meet.
- *
- * @returns its path. @throws LockkeeperError STATE_FOLDER when it cannot be made.
+ * Creates the state folder, private and ignored by git. `--sim` uses a subfolder, to keep simulated and real state apart.
+ * @throws LockkeeperError STATE_FOLDER
  */
 export function stateFolder(cwd: string, stateDir: string, sim: boolean): string {
   const top = resolve(cwd, stateDir);
@@ -16,16 +14,12 @@ export function stateFolder(cwd: string, stateDir: string, sim: boolean): string
     makeFolder(folder);
     ignoreEverything(top);
   } catch (error) {
-    throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${folder} cannot be used: ${(error as Error).message}` }, { cause: error });
+    throw new LockkeeperError({ code: 'STATE_FOLDER', message: `Cannot use the state folder ${folder}: ${(error as Error).message}` }, { cause: error });
   }
   return folder;
 }
 
-/**
- * The same for a command that only reads: where there is no state yet it reads an empty one, which is gone with it.
- *
- * @returns its path, and how to leave it. @throws LockkeeperError STATE_FOLDER.
- */
+/** Returns the state folder, or an empty temporary folder if there is none. Call `leave` to clean up. @throws LockkeeperError STATE_FOLDER */
 export function folderToRead(cwd: string, stateDir: string, sim: boolean): { readonly folder: string; readonly leave: () => void } {
   const top = resolve(cwd, stateDir);
   if (existsSync(sim ? join(top, 'sim') : top)) return { folder: stateFolder(cwd, stateDir, sim), leave: () => undefined };
@@ -33,7 +27,7 @@ export function folderToRead(cwd: string, stateDir: string, sim: boolean): { rea
   return { folder, leave: () => rmSync(folder, { recursive: true, force: true }) };
 }
 
-/** Folder by folder: Node's own recursion goes round in circles where the system says that a folder exists and cannot be made. */
+/** Creates one level at a time, because Node's recursive mkdir can loop forever when a folder cannot be created under an existing parent. */
 function makeFolder(folder: string): void {
   if (existsSync(folder)) return;
   const above = dirname(folder);

@@ -36,13 +36,13 @@ export function createStorage({ command, stateDir, sim, concurrency }: StorageOp
       }
     },
     async write(gitFolder, use) {
-      progress.show(`Starting the embedded stack in ${sim ? join(stateDir, 'sim') : stateDir}`);
+      progress.show(`Starting the local emulator in ${sim ? join(stateDir, 'sim') : stateDir}`);
       const folder = stateFolder(cwd, stateDir, sim);
       let session = await open('write', folder, gitFolder);
       const recover = async (): Promise<boolean> => {
         if (session.holds) return false;
         await session.abandon();
-        note('The command that ran the stack of this folder has ended: this one takes it over.');
+        note('The process that ran the local emulator has exited. Restarting the emulator.');
         session = await open('write', folder, gitFolder);
         return true;
       };

@@ -23,7 +23,7 @@ async function parked(bench: Workbench): Promise<string> {
   return id;
 }
 
-/** Wakes what is parked while the functions work, as they do beside a command. */
+/** Wakes awaiting runs while delivering queued messages. */
 async function wake(bench: Workbench, holds = true, spared?: string): Promise<string[]> {
   const notes: string[] = [];
   await beside(
@@ -48,7 +48,7 @@ async function beside<T>(bench: Workbench, command: Promise<T>): Promise<T> {
 const kim = { name: 'kim', through: 'machine' } as const;
 const word = (bench: Workbench) => ({ by: kim, start: bench.world().ids.fresh(), at: new Date(bench.clock.now()).toISOString() });
 
-/** A run that kim has approved while production is frozen, for two hours: it stays at its question. */
+/** A run that kim approved during a two-hour freeze. */
 async function approvedAndFrozen(bench: Workbench): Promise<string> {
   const id = await parked(bench);
   const run = await bench.run(id);
@@ -60,7 +60,7 @@ async function approvedAndFrozen(bench: Workbench): Promise<string> {
   return id;
 }
 
-it('starts the execution of a parked run again, and does not wait for its answer', async () => {
+it('restarts an awaiting run’s execution without waiting for a decision', async () => {
   const bench = openWorkbench();
   const id = await parked(bench);
   bench.states.restart();
@@ -71,18 +71,18 @@ it('starts the execution of a parked run again, and does not wait for its answer
   expect(await bench.run(id)).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
 });
 
-it('ends a run whose time is over, and says so', async () => {
+it('ends and reports an expired run', async () => {
   const bench = openWorkbench();
   const id = await parked(bench);
   const { question } = await bench.run(id);
   bench.states.restart();
   bench.clock.advance(25 * 3600 * 1000);
-  expect(await wake(bench)).toEqual([`Nobody answered ${question?.digest.slice(0, 12)} of run ${id.slice(0, 12)} in time: it ends.`]);
+  expect(await wake(bench)).toEqual([`Plan ${question?.digest.slice(0, 12)} of run ${id.slice(0, 12)} expired without approval.`]);
   expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'expired' });
   expect(await listPendingApprovals(bench.world(), repository.id)).toEqual([]);
 });
 
-it('leaves it to the command that holds the folder', async () => {
+it('does nothing while attached to another process', async () => {
   const bench = openWorkbench();
   await parked(bench);
   bench.clock.advance(25 * 3600 * 1000);
@@ -90,17 +90,17 @@ it('leaves it to the command that holds the folder', async () => {
   expect(bench.queues.waiting()).toEqual([]);
 });
 
-it('lets an approved run go on whose freeze is over, says so, and stays until it rests (I11)', async () => {
+it('resumes an approved run after its freeze, and waits for it (I11)', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
   expect(await wake(bench)).toEqual([]);
   expect(await bench.run(id)).toMatchObject({ phase: 'awaiting' });
   bench.clock.advance(2 * 3600 * 1000);
-  expect(await wake(bench)).toEqual([`Run ${id.slice(0, 12)} (apply of production, main) has been answered, and nothing keeps it any more: it goes on first.`]);
+  expect(await wake(bench)).toEqual([`Resuming run ${id.slice(0, 12)} (apply of production, main) first: it has a decision and is no longer blocked.`]);
   expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'complete' });
 });
 
-it('leaves the question to the command that is about to answer it', async () => {
+it('skips the plan that the command is about to decide', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
   const { question } = await bench.run(id);
@@ -111,16 +111,16 @@ it('leaves the question to the command that is about to answer it', async () => 
   expect(bench.provider.writes).toEqual([]);
 });
 
-it('ends an approved run whose time is over while it is frozen', async () => {
+it('ends an approved run that expired during a freeze', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
   await freeze(bench.world(), repository.id, 'production', word(bench), '9d', 'year end');
   bench.clock.advance(25 * 3600 * 1000);
-  expect(await wake(bench)).toEqual([expect.stringMatching(/^Plan [0-9a-f]{12} of run [0-9a-f]{12} was answered, and not applied in time: it ends\.$/)]);
+  expect(await wake(bench)).toEqual([expect.stringMatching(/^Plan [0-9a-f]{12} of run [0-9a-f]{12} expired before the decision could take effect\.$/)]);
   expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'expired' });
 });
 
-it('waits for an approved run from the moment its freeze is taken back, whatever the run still says of it', async () => {
+it('waits for an approved run once the freeze is lifted, even if the run still records it', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
   await unfreeze(bench.world(), repository.id, 'production', word(bench));
@@ -129,7 +129,7 @@ it('waits for an approved run from the moment its freeze is taken back, whatever
   expect(rested).toMatchObject({ phase: 'done', outcome: 'complete' });
 });
 
-it('waits until an answer under a freeze is heard', async () => {
+it('waits until a decision made during a freeze is processed', async () => {
   const bench = openWorkbench();
   const id = await parked(bench);
   await freeze(bench.world(), repository.id, 'production', word(bench), '2h', 'year end');
@@ -141,7 +141,7 @@ it('waits until an answer under a freeze is heard', async () => {
   expect(await beside(bench, untilRest(session(bench), id, patience, 1))).toMatchObject({ phase: 'awaiting', approvals: { by: ['kim'] } });
 });
 
-it('does not wait for an answer that is frozen, or that was taken back', async () => {
+it('stops waiting if the run is frozen or the decision was withdrawn', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
   expect(await untilRest(session(bench), id, patience, 1)).toMatchObject({ phase: 'awaiting' });

@@ -6,11 +6,10 @@ import { type Patience, untilRest } from '../../runs/await-run.ts';
 import { isAnswered, isOnItsWay } from '../../runs/decided-runs.ts';
 
 /**
- * Wakes every run that is parked at a question: its execution lived in the process that started it, and is started again by the
- * run's next step. Nobody waits for an answer; but a question whose time is over ends, one that a death left out is put, and what was
- * answered and is kept by nothing any more goes on, before anything else begins: nothing is applied behind another command's back.
- *
- * @param spared digest of the question that the command itself is about to answer, or its beginning.
+ * Wakes every run awaiting approval, because its state machine execution ended with the process that started it. Expired requests close,
+ * requests lost in a crash are created, and decided runs resume. Waits for all of this, so that nothing is applied in the background of the
+ * current command.
+ * @param exceptDigest digest, or prefix, of the plan that this command is about to approve or reject.
  */
 export async function wakeParked(sessions: LastingSession, patience: Patience, note: (text: string) => void, spared?: string): Promise<void> {
   const { store, holds } = sessions.current();
@@ -31,10 +30,10 @@ export async function wakeParked(sessions: LastingSession, patience: Patience, n
 }
 
 const goesOnText = ({ id, intent, environment, scope }: Run): string =>
-  `Run ${id.slice(0, 12)} (${intent} of ${environment}, ${scope}) has been answered, and nothing keeps it any more: it goes on first.`;
+  `Resuming run ${id.slice(0, 12)} (${intent} of ${environment}, ${scope}) first: it has a decision and is no longer blocked.`;
 
 async function overText(store: Store, run: Run, digest: string): Promise<string> {
   const [plan, ofRun] = [digest.slice(0, 12), run.id.slice(0, 12)];
-  if (await isAnswered(store, run)) return `Plan ${plan} of run ${ofRun} was answered, and not applied in time: it ends.`;
-  return `Nobody answered ${plan} of run ${ofRun} in time: it ends.`;
+  if (await isAnswered(store, run)) return `Plan ${plan} of run ${ofRun} expired before the decision could take effect.`;
+  return `Plan ${plan} of run ${ofRun} expired without approval.`;
 }

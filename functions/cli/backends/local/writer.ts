@@ -48,7 +48,7 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
     decide: submitDecision,
     async submit(run, { intent, restore }) {
       if (intent === 'cancel') {
-        if (run.phase === 'done' && isCancelled(run)) note(`Run ${run.id.slice(0, 12)} was cancelled before: this is how it ended.`);
+        if (run.phase === 'done' && isCancelled(run)) note(`Run ${run.id.slice(0, 12)} was already cancelled. Showing its result.`);
         await cancelRun(store(), run, { name: localUser().name });
         return run.id;
       }
@@ -66,14 +66,14 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
       // Record the freeze before resuming any run, so that it blocks those runs too.
       const current = await setFreeze(store(), { policy, repository, environment }, change, attribution(store()));
       // The user who lifts a freeze may not know what was approved, so announce it before applying.
-      for (const run of approved) if (!(await findActiveFreeze(store(), run))) note(`Goes on, as it was approved: ${await letGo(store(), run)}.`);
+      for (const run of approved) if (!(await findActiveFreeze(store(), run))) note(`Resuming the approved ${await letGo(store(), run)}.`);
       await finishLeftRuns(sessions, polling, note);
       const resumed: RunReport[] = [];
       for (const run of approved) {
         if (await findActiveFreeze(store(), run)) continue;
         // If another process serves the state, it stops as soon as no command is waiting.
         const ended = await restOf(sessions, run.id, polling, run.question?.q);
-        note(`Run ${run.id.slice(0, 12)}, approved while it was frozen, is ${ended.outcome ?? ended.phase}.`);
+        note(`Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? ended.phase}.`);
         resumed.push(await reportOfRun(store(), ended));
       }
       return { current, resumed };
@@ -81,7 +81,6 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
   };
 }
 
-/** What a run would do that is let go on: its kind, its plan, and how much. */
 async function letGo(store: Store, run: Run): Promise<string> {
   const would = plannedText(await reportOfRun(store, run));
   return `${runKindOf(run)} of ${run.environment}, ${run.scope}: ${would} (plan ${run.question?.digest.slice(0, 12)}, run ${run.id.slice(0, 12)})`;

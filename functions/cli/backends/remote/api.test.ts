@@ -42,7 +42,7 @@ it('gives up after five attempts and says that the request may have been recorde
   expect(fetched).toHaveBeenCalledTimes(5);
 });
 
-it('names the missing right after a 403, without a retry and without quoting the gateway', async () => {
+it('names the missing permission after a 403, without retrying or quoting the gateway', async () => {
   const fetched = respondWith(403, JSON.stringify({ message: environment.AWS_SESSION_TOKEN }));
   const error = await send().catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ code: 'AWS_ACCESS', problem: { hint: expect.stringContaining('the Decide policy') } });
@@ -50,7 +50,7 @@ it('names the missing right after a 403, without a retry and without quoting the
   expect(fetched).toHaveBeenCalledTimes(1);
 });
 
-it('opens a stack that has no API yet, and says to update it before a write', async () => {
+it('opens an installation without the API, and asks for an update before a write', async () => {
   const { api } = stackOf('Old', { TableName: 't', BucketName: 'b', ControlQueueUrl: 'q' }, environment);
   await expect(api.decide(wake)).rejects.toMatchObject({ code: 'STACK_UNKNOWN', problem: { hint: expect.stringContaining('npx cdk deploy') } });
 });

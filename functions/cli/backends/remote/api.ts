@@ -4,7 +4,7 @@ import { codes } from '../../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
 
-/** The stack's IAM-authenticated routes: the only way the CLI changes a deployed stack. Both return the parsed response. */
+/** The IAM-authenticated routes through which the CLI makes every change to an installation. Both return the parsed response. */
 export interface StackApi {
   run(request: RunRequest): Promise<unknown>;
   decide(request: DecideRequest): Promise<unknown>;
@@ -40,12 +40,12 @@ function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>
     return new LockkeeperError({
       code: 'AWS_ACCESS',
       message: `API Gateway refused POST /cli/${route} (403).`,
-      hint: `You need execute-api:Invoke on that route: the ${route === 'run' ? 'Run' : 'Decide'} policy in docs/deploy.md. If you have it, log in again and check this machine’s clock.`,
+      hint: `You need execute-api:Invoke on that route: the ${route === 'run' ? 'Run' : 'Decide'} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`,
     });
   return new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`, hint });
 }
 
-/** A problem that the stack reported. A newer stack may use a code that this CLI does not know. */
+/** Wraps a problem that the installation reported. A newer installation may use a code that this CLI does not know. */
 export const stackError = (problem: z.infer<typeof refusal>['problem']): LockkeeperError =>
   new LockkeeperError(Object.hasOwn(codes, problem.code) ? (problem as Problem) : { code: 'INTERNAL', message: `${problem.code}: ${problem.message}` });
 

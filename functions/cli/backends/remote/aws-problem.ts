@@ -14,10 +14,7 @@ const refusedCredentials = new Set([
 const denied = /^(AccessDenied|AccessDeniedException|UnauthorizedOperation|AuthorizationError|NotAuthorized)$/;
 const absentHosts = new Set(['ENOTFOUND', 'EAI_AGAIN', 'ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH']);
 
-/**
- * What AWS's refusal means for the person at the terminal, or what was thrown where it is none. A store's error is looked through: its
- * cause is what AWS said.
- */
+/** Converts AWS credential, permission and network errors to AWS_ACCESS, also when wrapped in STORE_UNREACHABLE. Returns other errors unchanged. */
 export function awsProblem(thrown: unknown): unknown {
   const cause = thrown instanceof LockkeeperError ? thrown.cause : thrown;
   if (thrown instanceof LockkeeperError && (thrown.code !== 'STORE_UNREACHABLE' || cause === undefined)) return thrown;
@@ -25,7 +22,6 @@ export function awsProblem(thrown: unknown): unknown {
   return said === undefined ? thrown : new LockkeeperError({ code: 'AWS_ACCESS', ...said }, { cause: thrown });
 }
 
-/** Runs a command's work with a stack; what AWS refuses is told in words. */
 export async function throughAws<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -39,15 +35,16 @@ function sayingOf(error: unknown): { message: string; hint: string } | undefined
   const name = exceptionName(error);
   if (/^(CredentialsProviderError|ProviderError|TokenProviderError)$/.test(name)) {
     return {
-      message: `There are no AWS credentials: ${firstLine(error)}`,
+      message: `No AWS credentials found: ${firstLine(error)}`,
       hint: 'Log in (`aws sso login`), or set AWS_PROFILE or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.',
     };
   }
   if (/^Region (is missing|not accepted)/.test(error.message))
-    return { message: 'The AWS region is not known.', hint: 'Set AWS_REGION to the region the stack is deployed in.' };
-  if (refusedCredentials.has(name)) return { message: `AWS does not take the credentials (${name}).`, hint: 'Log in again; temporary credentials run out.' };
+    return { message: 'The AWS region is missing or invalid.', hint: 'Set AWS_REGION to the region where Lockkeeper is deployed.' };
+  if (refusedCredentials.has(name))
+    return { message: `AWS rejected your credentials (${name}).`, hint: 'They may have expired. Log in again, for example with `aws sso login`.' };
   if (denied.test(name) || (statusOf(error) === 403 && name !== 'NotFound')) {
-    return { message: `AWS does not let you do this: ${firstLine(error)}`, hint: 'docs/deploy.md lists, for each kind of work, the rights it needs.' };
+    return { message: `AWS denied access: ${firstLine(error)}`, hint: 'See docs/guides/deploy.md for the IAM permissions that each command needs.' };
   }
   const code = 'code' in error ? String(error.code) : '';
   if (absentHosts.has(code)) return { message: `AWS cannot be reached: ${firstLine(error)}`, hint: 'Check the network, AWS_REGION and AWS_ENDPOINT_URL.' };

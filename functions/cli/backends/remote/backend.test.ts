@@ -49,4 +49,4 @@ it('runs commands through an installation, whose controller authorizes them', as
   for (const login of ['ada', 'bob']) await execute('approve', { ...input, digest: retried.digest }, as(login));
   expect((await execute('show', input, as('ci'))).document).toMatchObject({ managed: [{ line: 'a' }] });
   expect((await execute('drift', input, as('ci'))).document).toMatchObject({ records: [{ status: 'in-sync' }] });
-}, 60_000);
+});

@@ -67,7 +67,7 @@ export function createRemoteBackend(name: string, context: Surroundings): Backen
           ...requestFields(remote, release, pathInRepository(remote.root, cwd, request.plan)),
           ...(pullRequest === undefined ? {} : { pullRequest }),
         };
-        reporter.progress.show(`Asking ${remote.remote} whether ${release.sha.slice(0, 7)} is pushed`);
+        reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
         // A confirmation refers to an existing run, so the current commit need not be pushed.
         if (!worksFromLedger(intent) && lineCommand?.verb !== 'confirm') await judgePushed(remote, source);
         const bounded = { ...polling, ...boundOf(request) };

@@ -39,7 +39,7 @@ const itemOf = async (id: string): Promise<CommandRecord> => {
 const answer = (id: string, set: Record<string, unknown>) => memory.table.write(commandKey(id), { set: { status: 'done', ...set } }, { is: 'always' });
 
 describe('a command', () => {
-  it('is recorded as the controller reads it, due for the sweep, and queued after that', async () => {
+  it('is recorded for the controller and the sweep, then queued', async () => {
     const id = await sendCommand(stack, asked);
     expect(await itemOf(id)).toMatchObject({
       intent: 'apply',
@@ -50,12 +50,12 @@ describe('a command', () => {
     expect(queues.sent).toMatchObject([{ queue: 'control', message: { format: 1, run: id, group: 'acme/storefront' } }]);
   });
 
-  it('writes nothing but its own item, in the partition of commands', async () => {
+  it('writes only its own item', async () => {
     await sendCommand(stack, asked);
     expect(memory.items().map(({ pk }) => pk.split('#')[0])).toEqual(['COMMAND']);
   });
 
-  it('whose answer was lost was recorded once, and is queued', async () => {
+  it('is recorded once and queued after a lost response', async () => {
     memory.faults.loseAnswer((call) => call.op === 'write');
     const id = await sendCommand(stack, asked);
     expect(memory.items()).toHaveLength(1);
@@ -63,33 +63,33 @@ describe('a command', () => {
     expect((await itemOf(id)).status).toBe('recorded');
   });
 
-  it('that dies between item and message is left for the sweep', async () => {
+  it('is left for the sweep after a crash before queueing', async () => {
     queues.faults.fail(() => true, new Error('the machine died here'));
     await expect(sendCommand(stack, asked)).rejects.toThrow('died here');
     expect(memory.items()).toMatchObject([{ status: 'recorded', since: expect.any(String) }]);
   });
 });
 
-describe('whoever asked', () => {
-  it('is told the run that came of it', async () => {
+describe('waiting for a command', () => {
+  it('returns the run id', async () => {
     const id = await sendCommand(stack, asked);
     await answer(id, { run: 'the run' });
     expect(await startedRun(stack.store, id, patience())).toBe('the run');
   });
 
-  it('is told why there is none, in the stack’s own words', async () => {
+  it('throws the installation’s error', async () => {
     const id = await sendCommand(stack, asked);
     await answer(id, { problem: { code: 'COMMIT_NOT_PUSHED', message: 'It is not there.', hint: 'Push it.' } });
     await expect(startedRun(stack.store, id, patience())).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', problem: { hint: 'Push it.' } });
   });
 
-  it('is told by a newer stack with a code that this command does not know', async () => {
+  it('handles an unknown error code from a newer installation', async () => {
     const id = await sendCommand(stack, asked);
     await answer(id, { problem: { code: 'SOMETHING_NEW', message: 'It is new.' } });
     await expect(startedRun(stack.store, id, patience())).rejects.toMatchObject({ code: 'INTERNAL', message: 'SOMETHING_NEW: It is new.' });
   });
 
-  it('waits meanwhile, and says so; leaving ends nothing and says how to look', async () => {
+  it('shows progress, and explains how to find the run if interrupted', async () => {
     const id = await sendCommand(stack, asked);
     const leaving = new AbortController();
     const waiting = startedRun(stack.store, id, patience(leaving.signal));
@@ -97,7 +97,7 @@ describe('whoever asked', () => {
     const left = await waiting.catch((error: unknown) => error);
     expect(left).toBeInstanceOf(Interrupted);
     expect((left as Interrupted).hint).toContain(id);
-    expect(shown).toEqual(['Waiting for the stack']);
+    expect(shown).toEqual(['Waiting for the installation']);
     expect((await itemOf(id)).status).toBe('recorded');
   });
 });

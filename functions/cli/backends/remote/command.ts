@@ -9,10 +9,9 @@ import type { Patience } from '../../runs/await-run.ts';
 import { stackError } from './api.ts';
 import type { DeployedStack } from './installation.ts';
 
-/** What a command asks of a stack. */
 export type Asked = Omit<RunRequest, 'requestId'>;
 
-/** Sends a command to the stack, which records it under the caller's AWS principal. @returns the command's id. */
+/** Sends a command to the installation, which records it under the caller's AWS principal. Returns the command's id. */
 export async function sendCommand({ api, store }: DeployedStack, asked: Asked): Promise<string> {
   const requestId = store.ids.fresh();
   await api.run({ ...asked, requestId });
@@ -21,36 +20,28 @@ export async function sendCommand({ api, store }: DeployedStack, asked: Asked): 
 
 const lookEveryMs = 300;
 
-/**
- * Waits until the stack has said which run a command became.
- *
- * @throws LockkeeperError with the stack's answer when it started none. @throws Interrupted: the command stays asked for.
- */
+/** Like `waitForCommand`, and returns the id of the command's run. */
 export async function startedRun(store: Pick<Store, 'table'>, id: string, patience: Patience): Promise<string> {
   const { run } = await doneCommand(store, id, patience);
-  if (run === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `The stack carried out command ${id} and started no run.` });
+  if (run === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `The installation processed command ${id} but started no run.` });
   return run;
 }
 
-/**
- * Waits until the stack has carried out a command.
- *
- * @throws LockkeeperError with the stack's answer when it did not. @throws Interrupted: the command stays asked for.
- */
+/** Waits until the controller has processed a command. @throws LockkeeperError if it refused the command; Interrupted, which leaves the command queued. */
 export async function doneCommand({ table }: Pick<Store, 'table'>, id: string, { progress, signal }: Patience): Promise<CommandRecord> {
   for (;;) {
-    progress.show('Waiting for the stack', `command ${id}`);
+    progress.show('Waiting for the installation', `command ${id}`);
     const command = await readCommand(table, id);
     if (command.problem) throw stackError(command.problem);
     if (command.status !== 'recorded') return command;
-    if (signal.aborted) throw new Interrupted(undefined, `The stack has been asked all the same (command ${id}): look for its run with \`lockkeeper runs\`.`);
+    if (signal.aborted) throw new Interrupted(undefined, `Command ${id} was already sent. Find its run with \`lockkeeper runs\`.`);
     await setTimeout(lookEveryMs);
   }
 }
 
 async function readCommand(table: Store['table'], id: string): Promise<CommandRecord> {
   const item = await table.get(commandKey(id));
-  if (!item) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The stack does not know command ${id} any more.` });
+  if (!item) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The installation no longer has a record of command ${id}.` });
   const { pk: _pk, sk: _sk, ...attributes } = item;
   return commandRecord.parse(attributes);
 }

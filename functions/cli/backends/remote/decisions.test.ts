@@ -30,20 +30,20 @@ const heard = (signal?: AbortSignal, ignored?: string) =>
   untilHeard({ ...stackAs(bench.world(), principal), name: 'Lockkeeper' }, question, { ...answer, ignored }, patience(signal));
 const goesOn = () => bench.memory.table.write(runKey(run.id), { set: { phase: 'guarding' } }, { is: 'always' });
 
-describe('whoever has answered through a stack', () => {
-  it('waits until the run has gone on', async () => {
+describe('waiting for a remote decision', () => {
+  it('returns when the run resumes', async () => {
     const waiting = heard();
     await goesOn();
     await waiting;
   });
 
-  it('is told by the stack why the answer does not count', async () => {
+  it('reports why the decision does not count', async () => {
     const waiting = heard();
     await markDecisionIgnored(bench.world(), question, answer, 'ada started the run.');
     await expect(waiting).rejects.toMatchObject({ code: 'NOT_AN_APPROVER', message: expect.stringContaining('ada started the run.') });
   });
 
-  it('is not told what was judged before they answered again, unless it stays so', async () => {
+  it('reports an earlier refusal only if it persists', async () => {
     const why = 'ada is none of the approvers: grace.';
     await markDecisionIgnored(bench.world(), question, answer, why);
     const waiting = heard(undefined, why);
@@ -55,7 +55,7 @@ describe('whoever has answered through a stack', () => {
     await expect(again).rejects.toMatchObject({ code: 'NOT_AN_APPROVER' });
   });
 
-  it('may leave: the answer stands, and they learn how to look', async () => {
+  it('keeps the decision and suggests the log command if interrupted', async () => {
     const leaving = new AbortController();
     leaving.abort();
     const left = await heard(leaving.signal).catch((error: unknown) => error);

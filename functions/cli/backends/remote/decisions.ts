@@ -12,7 +12,7 @@ import { type DeployedStack, restInStack, stillRunning } from './installation.ts
 
 type Given = Pick<Decision, 'person'> & { readonly ignored?: string | undefined };
 
-/** Where the run comes to rest. The guard judges once more, under the lease: it may send the run back to the question that was answered. */
+/** Waits until the run pauses or finishes. Loops because the approval check, repeated under the lease, can return the run to the same request. */
 export async function restAfter(stack: DeployedStack, asked: ApprovalRef, given: Given, patience: Patience): Promise<Run> {
   for (;;) {
     const counted = await untilHeard(stack, asked, given, patience);
@@ -28,18 +28,15 @@ export const giveThrough =
   async ({ ids }, run, { q, digest }, { verdict }) =>
     z.object({ decision }).parse(await api.decide({ action: verdict, requestId: ids.fresh(), run: run.id, q, digest })).decision;
 
-/** How often whoever waits for the stack to hear an answer wakes its run, ms. */
 const wakeEveryMs = 60_000;
 
-/** How long an answer that did not count when it was last judged is given to count now, ms. */
+/** How long to wait for the controller to accept a decision that it ignored earlier. */
 const rejudgedWithinMs = 20_000;
 
 /**
- * Waits until the run has gone on, or the stack has written beside the answer why it does not count.
- *
- * @returns the run where the answer counts and others have yet to give theirs.
- * @param answer `ignored`: why it did not count when it was last judged, for one that was given before.
- * @throws LockkeeperError NOT_AN_APPROVER; Interrupted.
+ * Waits until the controller has evaluated a decision. `ignored` is the reason it gave for ignoring the same decision earlier.
+ * @returns the run if the decision counts but the run is still awaiting; undefined if the run has moved on.
+ * @throws LockkeeperError NOT_AN_APPROVER; Interrupted
  */
 export async function untilHeard(
   stack: DeployedStack,
@@ -56,14 +53,14 @@ export async function untilHeard(
     if (run.approvals?.q === question.q && run.approvals.by.some((name) => name.toLowerCase() === person.name.toLowerCase())) return run;
     const why = (await readDecisions(table, question)).find((one) => one.person.through === person.through && one.person.name === person.name)?.ignored;
     const isNews = why !== before || clock.now() - since > rejudgedWithinMs;
-    if (why !== undefined && isNews) throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: `The answer is recorded and does not count. ${why}` });
+    if (why !== undefined && isNews) throw new LockkeeperError({ code: 'NOT_AN_APPROVER', message: `Your decision was recorded but does not count. ${why}` });
     if (signal.aborted) throw stillRunning(stack, question.run);
-    // While its host is silent the stack looks when it is woken: whoever waits here wakes it.
+    // While GitHub is unavailable, the controller evaluates decisions only when it is woken.
     if (clock.now() - woken > wakeEveryMs) {
       woken = clock.now();
       await stack.api.decide({ action: 'wake', ...question });
     }
-    progress.show('Waiting for the stack', `run ${question.run.slice(0, 8)}`);
+    progress.show('Waiting for the installation', `run ${question.run.slice(0, 8)}`);
     await setTimeout(everyMs);
   }
 }

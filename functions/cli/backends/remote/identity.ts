@@ -9,24 +9,23 @@ import { fetchedPolicy, type Remote, remoteOf, remotePolicy } from '../../checko
 import type { Surroundings } from '../../model/context.ts';
 import { callersSettings } from './outputs.ts';
 
-/** Who asks a stack for something, from which repository. */
 export interface Asker {
   readonly remote: Remote;
-  /** The principal, and the GitHub user behind it. */
+  /** The AWS principal, and the GitHub login that the policy maps it to. */
   readonly person: { readonly principal: string; readonly name?: string };
 }
 
-/** An asker who is a person, as whoever writes or decides must be. */
+/** Only a caller with a GitHub login may apply or approve. */
 export type Person = Asker & { readonly person: { readonly name: string } };
 
 /**
- * Looks up who asks, by the policy that stands on the remote's default branch at this moment. This only gives an early error: the stack identifies the caller itself.
- *
- * @throws LockkeeperError STACK_EXISTS when that policy names another stack; CTX_NULL, CODE_HOST, POLICY_INVALID; whatever AWS throws.
+ * Looks the caller up in the policy on the remote's default branch. This only gives an early error: the installation identifies the caller
+ * itself.
+ * @throws LockkeeperError STACK_EXISTS if the policy names another installation; CTX_NULL, CODE_HOST, POLICY_INVALID; AWS errors.
  */
 export async function askerOf(stack: string, surroundings: Pick<Surroundings, 'cwd' | 'environment' | 'reporter'>): Promise<Asker> {
   const remote = await remoteOf(surroundings.cwd);
-  surroundings.reporter.progress.show(`Asking ${remote.remote} for the policy`);
+  surroundings.reporter.progress.show(`Fetching the policy from ${remote.remote}`);
   return askerBy(await remotePolicy(remote), stack, remote, surroundings);
 }
 
@@ -37,15 +36,12 @@ async function askerBy(policy: Policy, stack: string, remote: Remote, { environm
   return { remote, person: { principal, ...(name === undefined ? {} : { name }) } };
 }
 
-/** The same for somebody who has something written, or decides. @throws LockkeeperError APPROVER_NOT_A_PERSON with the lines to add. */
+/** Like `identifyCaller`, but requires a GitHub login. @throws LockkeeperError APPROVER_NOT_A_PERSON */
 export async function personOf(stack: string, surroundings: Pick<Surroundings, 'cwd' | 'environment' | 'reporter'>): Promise<Person> {
   return asPerson(await askerOf(stack, surroundings));
 }
 
-/**
- * The same for an answer to a question that is already asked. While the remote is silent it is given as whom policy named when the default branch
- * was last fetched here: the stack judges it, by the policy it stored when it asked.
- */
+/** Like `identifyUser`, but falls back to the last fetched policy if the remote is unreachable, to allow break-glass approval. */
 export async function deciderOf(stack: string, surroundings: Pick<Surroundings, 'cwd' | 'environment' | 'reporter'>): Promise<Person> {
   try {
     return await personOf(stack, surroundings);
@@ -54,7 +50,7 @@ export async function deciderOf(stack: string, surroundings: Pick<Surroundings, 
     const policy = remote && (await fetchedPolicy(remote));
     if (!remote || !policy) throw error;
     surroundings.reporter.note(
-      `${remote.remote} does not answer. You are taken for whom the policy last fetched here names. After five minutes of silence the stack goes by what it stored.`,
+      `Cannot reach ${remote.remote}. Using the last fetched policy to identify you. Once GitHub has been unavailable for five minutes, the installation uses its stored policy.`,
     );
     return asPerson(await askerBy(policy, stack, remote, surroundings));
   }
@@ -66,12 +62,12 @@ function asPerson(asker: Asker): Person {
   return { ...asker, person: { principal, name } };
 }
 
-/** The AWS principal whose credentials these are, as STS names it. No right is needed to ask. @throws whatever AWS throws. */
+/** GetCallerIdentity needs no IAM permission. */
 async function callerOf(environment: Environment): Promise<string> {
   const client = new STSClient(callersSettings(environment));
   try {
     const { Arn } = await client.send(new GetCallerIdentityCommand({}));
-    if (!Arn) throw new LockkeeperError({ code: 'AWS_ACCESS', message: 'AWS does not say whose credentials these are.' });
+    if (!Arn) throw new LockkeeperError({ code: 'AWS_ACCESS', message: 'AWS STS returned no ARN for your credentials.' });
     return Arn;
   } finally {
     client.destroy();

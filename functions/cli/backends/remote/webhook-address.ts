@@ -1,7 +1,4 @@
-/**
- * Where a stack's webhook is reached. Its output names AWS's own host, `<id>.execute-api.<region>.…`; a LocalStack-compatible endpoint
- * (`AWS_ENDPOINT_URL`) takes the API's id and stage in the path, under its own address.
- */
+/** Rewrites an API Gateway URL for a LocalStack-compatible `endpoint`, which takes the API id and stage in the path. */
 export function webhookAddress(output: string, endpoint: string | undefined): string {
   if (!endpoint) return output;
   const { hostname, pathname } = new URL(output);

@@ -27,7 +27,7 @@ const record = driftRecord({
 const stream = [driftStart(of, [{ address: urn }]), driftLine(record), driftSettle(of, [record])].map(encodeDriftLine).join('');
 const line = { tool: 'pulumi', root: { path: 'infra', stack: 'dev', varFiles: [] } } as const;
 
-it('reads a project whose backend is plunge’s by plunge, and never by Pulumi (R3.19)', async () => {
+it('reads a project with a plunge backend using plunge (R3.19)', async () => {
   const { asked, calls } = played(line, [['plunge drift', printed(stream)]], { folder, read: 'refresh' });
   const { records, engine } = await readPulumi(asked);
   expect([engine, records.map(({ member, status, node }) => [member, status, node])]).toEqual([
@@ -41,7 +41,7 @@ it('reads a project whose backend is plunge’s by plunge, and never by Pulumi (
 it.each([
   ['not-reached', printed([driftStart(of, []), driftSettle(of, [])].map(encodeDriftLine).join(''))],
   ['read-failed', failed('CANARY', 'no stream')],
-])('of one resource, of which its stream says nothing that can be read, is %s (R3.19)', async (reason, answer) => {
+])('reports a resource without a readable record as %s (R3.19)', async (reason, answer) => {
   const { asked, calls } = played(line, [['plunge drift', answer]], { folder, read: 'refresh', resource: urn });
   expect((await readPulumi(asked)).records).toEqual([expect.objectContaining({ address: urn, status: 'not-observed', unobserved: { reason } })]);
   expect(calls.map(({ line: said }) => said)).toEqual([`plunge drift --resource ${urn} --stream --stack dev`]);

@@ -7,13 +7,13 @@ import { missingWords, unread } from './unread.ts';
 
 const of = { engine: 'plunge', read: 'refresh' } as const;
 
-/** Reads a project whose backend is plunge's by `plunge drift`, of one resource or of all. From description, as its reader is. */
+/** Runs `plunge drift` for one resource or the whole project. Based on a description of plunge; not tested against the real tool. */
 export async function readPlunge(asked: ToolRead): Promise<ToolFound> {
   const { call, context, line, resource } = asked;
   const ended = await call(driftArgs(line.root.stack ?? '', resource), {}, 'plunge');
   const fault = missingWords('plunge', ended.end);
   if (fault !== undefined) return unread(asked, of, 'cannot-read', fault);
-  if (ended.end !== 'output' && ended.end !== 'failed') return unread(asked, of, 'read-failed', '`plunge drift` did not end as it should.');
+  if (ended.end !== 'output' && ended.end !== 'failed') return unread(asked, of, 'read-failed', '`plunge drift` ended abnormally.');
   try {
     const bytes = inputBytes(ended.bytes);
     if (resource !== undefined) return { ...of, records: [readPlungeResource(bytes, resource, context)], notes: [] };
@@ -21,6 +21,6 @@ export async function readPlunge(asked: ToolRead): Promise<ToolFound> {
     return { ...of, records, notes };
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
-    return unread(asked, of, 'read-failed', `What \`plunge drift\` printed was not understood: ${error.says}.`);
+    return unread(asked, of, 'read-failed', `Cannot parse the output of \`plunge drift\`: ${error.says}.`);
   }
 }

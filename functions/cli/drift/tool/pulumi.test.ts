@@ -13,7 +13,7 @@ const read = (answers: Answers, resource?: string) => {
 };
 const down = readFileSync(join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-provider-down.ndjson'), 'utf8');
 
-/** The same refresh, of one resource alone: what the stream says of it and of the stack, and a summary of that. */
+/** The recorded refresh, reduced to one resource, the stack and a summary. */
 function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
   const lines = readFileSync(join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-clean.ndjson'), 'utf8')
     .trim()
@@ -30,8 +30,8 @@ function targeted(urn: string, end: 'same' | 'failed'): CommandOutcome {
   return end === 'same' ? printed(text) : failed('', text);
 }
 
-describe('a stack of Pulumi, read by a refresh that changes nothing', () => {
-  it('is read of the stack that the line names, as a stream and without a lock (R2.11, R2.12)', async () => {
+describe('reading a Pulumi stack', () => {
+  it('streams a refresh of the line’s stack without a lock (R2.11, R2.12)', async () => {
     const { found, calls } = read([['pulumi refresh', recording('pulumi/refresh-drift.ndjson')]]);
     const { records } = await found;
     expect(records.map(({ status }) => status).sort()).toEqual(['drifted', 'drifted', 'drifted', 'in-sync', 'in-sync', 'missing']);
@@ -43,7 +43,7 @@ describe('a stack of Pulumi, read by a refresh that changes nothing', () => {
     });
   });
 
-  it('reads what a failed refresh did not come to once more, each resource by itself, so that one that fails holds back itself alone (R3.22)', async () => {
+  it('retries unread resources individually after a failed refresh (R3.22)', async () => {
     const whole = await read([['pulumi refresh', failed('', down)]]).found.catch((error: unknown) => error);
     const missed = (whole as { records: { address: string; status: string }[] }).records?.filter(({ status }) => status === 'not-observed');
     const [broken, ...others] = missed.map(({ address }) => address);
@@ -59,7 +59,7 @@ describe('a stack of Pulumi, read by a refresh that changes nothing', () => {
     expect(calls.filter(({ line: said }) => said.includes('--target'))).toHaveLength(missed.length);
   });
 
-  it('is one resource alone where one is asked for', async () => {
+  it('reads only the requested resource', async () => {
     const urn = 'urn:pulumi:dev::drift-demo::demo:index:Group::grp';
     const { found, calls } = read([['pulumi refresh', targeted(urn, 'same')]], urn);
     expect((await found).records.map(({ address, status }) => [address, status])).toEqual([[urn, 'in-sync']]);
@@ -70,22 +70,22 @@ describe('a stack of Pulumi, read by a refresh that changes nothing', () => {
     ]);
   });
 
-  it('is refused where that stack is not there, and reads no other one in its place (R3.31)', async () => {
+  it('fails if the stack does not exist (R3.31)', async () => {
     const { found } = read([['pulumi refresh', failed("error: no stack named 'dev' found", '', 'exit 6')]]);
-    await expect(found).rejects.toMatchObject({ code: 'no-drift-read', message: expect.stringContaining('no stack dev') });
+    await expect(found).rejects.toMatchObject({ code: 'no-drift-read', message: expect.stringContaining('stack dev was not found') });
   });
 
   it.each([
     ['a wrong passphrase', 'error: getting stack configuration: get stack secrets manager: incorrect passphrase', 'PULUMI_CONFIG_PASSPHRASE'],
     ['something else', 'error: CANARY-in-clear', 'run `pulumi refresh --preview-only --stack dev` in infra'],
-  ])('says what to do about %s, and no word of Pulumi', async (_, stderr, says) => {
+  ])('explains %s without quoting Pulumi', async (_, stderr, says) => {
     const { records } = await read([['pulumi refresh', failed(stderr)]]).found;
     expect(records[0]?.unobserved).toEqual({ reason: 'read-failed', detail: expect.stringContaining(says) });
     expect(JSON.stringify(records)).not.toContain('CANARY');
   });
 
-  it('is not observed by a Pulumi that cannot stream', async () => {
+  it('observes nothing if Pulumi is too old to stream', async () => {
     const { asked } = played(line, [['pulumi version', printed('v3.228.0')]], { read: 'refresh' });
-    expect((await readPulumi(asked)).unread).toContain('3.229.0 is the least');
+    expect((await readPulumi(asked)).unread).toContain('3.229.0 or newer');
   });
 });

@@ -14,15 +14,12 @@ import { missingWords, unread, versionWords } from './unread.ts';
 
 const of = { engine: 'pulumi', read: 'refresh' } as const;
 
-/** So many resources are read one at a time after a read that broke off. */
 const mostOneByOne = 100;
 
 /**
- * Reads a stack of Pulumi in the project's folder as it is, by a refresh that changes nothing and takes no lock (R2.11). A refresh ends with the
- * first resource that fails: what it did not come to is read once more, each resource by itself, so that one that fails holds back itself alone
- * (R3.22).
- *
- * @throws ReadRefused for a stack that is not there: no other one is read in its place (R3.31).
+ * Previews a refresh, which changes nothing and takes no lock. Pulumi stops at the first resource that fails, so the remaining ones are
+ * retried individually.
+ * @throws ReadRefused if the stack does not exist.
  */
 export async function readPulumi(asked: ToolRead): Promise<ToolFound> {
   if (isOnPlunge(asked.folder)) return readPlunge(asked);
@@ -40,7 +37,7 @@ export async function readPulumi(asked: ToolRead): Promise<ToolFound> {
     if (found) records.set(address, found);
   }
   const here = [...records.values()].filter(({ address }) => resource === undefined || address === resource);
-  if (resource !== undefined && here.length === 0) return unread(asked, of, 'not-reached', 'The refresh says nothing of this resource.');
+  if (resource !== undefined && here.length === 0) return unread(asked, of, 'not-reached', 'The refresh did not report this resource.');
   const notes = isWhole([...records.values()]) ? first.notes.filter((note) => !note.startsWith('The refresh failed')) : first.notes;
   return { ...of, records: here, notes };
 }
@@ -51,28 +48,28 @@ async function refresh({ call, line: { root }, context }: ToolRead, target: stri
   const stack = root.stack ?? '';
   const ended = await call(refreshArgs(stack, target), streamingEnvironment);
   if (ended.end !== 'output' && ended.end !== 'failed')
-    return { failed: `\`pulumi refresh\` ${ended.end === 'timed-out' ? 'did not end in time' : 'printed more than is read'}.` };
+    return { failed: `\`pulumi refresh\` ${ended.end === 'timed-out' ? 'timed out' : 'exceeded the output size limit'}.` };
   if (ended.end === 'failed' && ended.exit === `exit ${noSuchStackExitCode}`)
-    throw new ReadRefused('no-drift-read', `There is no stack ${stack} of the project in ${root.path}, and no other one is read in its place.`);
+    throw new ReadRefused('no-drift-read', `Pulumi stack ${stack} was not found in ${root.path}.`);
   try {
     return readPulumiStream(inputBytes(ended.bytes), context);
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
-    return { failed: ended.end === 'failed' ? failedWords(ended, root) : `What \`pulumi refresh\` printed was not understood: ${error.says}.` };
+    return { failed: ended.end === 'failed' ? failedWords(ended, root) : `Cannot parse the output of \`pulumi refresh\`: ${error.says}.` };
   }
 }
 
-/** Of a failure no word is told that is not known: what Pulumi says may hold values. */
+/** Never quotes Pulumi's output, which may contain secret values. */
 function failedWords({ stderr }: Extract<CommandOutcome, { readonly end: 'failed' }>, { path, stack = '' }: ToolRead['line']['root']): string {
   const see = `run \`pulumi refresh --preview-only --stack ${stack}\` in ${path} to see why`;
-  if (/\bpassphrase\b/.test(stderr)) return 'Pulumi could not open the stack’s secrets: set PULUMI_CONFIG_PASSPHRASE, or PULUMI_CONFIG_PASSPHRASE_FILE.';
+  if (/\bpassphrase\b/.test(stderr)) return 'Pulumi could not decrypt the stack’s secrets: set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE.';
   if (/\b(?:pulumi install|npm install|install dependencies)\b/.test(stderr))
-    return `The project's packages are not installed, and a read installs nothing: run \`pulumi install\` in ${path}.`;
+    return `The project's packages are not installed: run \`pulumi install\` in ${path}.`;
   if (/\b(?:pulumi login|PULUMI_ACCESS_TOKEN)\b/.test(stderr)) return 'Pulumi is not signed in to the stack’s backend: run `pulumi login`.';
   return `\`pulumi refresh\` failed before it had read anything: ${see}.`;
 }
 
-/** A project whose backend is plunge's is read by plunge, and never by Pulumi (R3.19). */
+/** A project with a plunge backend must be read with plunge instead of Pulumi. */
 function isOnPlunge(folder: string): boolean {
   for (const name of ['Pulumi.yaml', 'Pulumi.yml']) {
     try {

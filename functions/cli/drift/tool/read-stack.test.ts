@@ -38,7 +38,7 @@ beforeAll(() => {
 afterAll(() => clone.remove());
 beforeEach(() => terraform({}));
 
-/** A program called terraform that answers with recordings, and keeps what it was called with and what it saw. */
+/** Installs a fake `terraform` that replays recordings and logs its arguments and environment. */
 function terraform({ plan: planExit = 0, show = 'terraform-drift/plan-drift.json', state = 'terraform-drift/state-before.json', version = '1.11.4' }): void {
   const program = `#!/bin/sh
 echo "$PWD $*" >> '${bin}/calls'
@@ -55,7 +55,7 @@ esac
   writeFileSync(join(bin, 'calls'), '');
 }
 
-/** What one command line comes to, and what it was said beside. */
+/** Runs the command and captures its output. */
 async function drift(...argv: string[]) {
   const said = { out: '', err: '' };
   const redactor = createRedactor();
@@ -96,8 +96,8 @@ const calls = () =>
     .split('\n')
     .map((line) => line.replace(/^\S+ /, ''));
 
-describe('drift of a line that is a stack', () => {
-  it('is one document of the tool’s records, and the exit is 0, drift or not (R3.13, R3.27, R3.32)', async () => {
+describe('drift of a stack line', () => {
+  it('prints the tool’s records and exits with 0, even with drift (R3.13, R3.27, R3.32)', async () => {
     const answer = await drift('--member', 'network', '--read', 'plan', '--env', 'production');
     expect(answer).toMatchObject({ exit: 0, problem: undefined });
     expect(documentOf(answer)).toMatchObject({
@@ -110,7 +110,7 @@ describe('drift of a line that is a stack', () => {
     expect(answer.printed + answer.complained).not.toContain('CANARY');
   });
 
-  it('runs the tool where the root lies, as the person who types it would, with the line’s own values for that call alone', async () => {
+  it('runs the tool in the root’s folder, with the user’s environment and temporary variable values', async () => {
     await drift('--member', 'network', '--read', 'plan');
     expect(
       new Set(
@@ -129,26 +129,26 @@ describe('drift of a line that is a stack', () => {
     expect(readdirSync(join(clone.folder, 'infra'))).toEqual(['main.tf']);
   });
 
-  it('reads what is recorded where nothing else is asked for, which never fails a build', async () => {
+  it('reads the state by default, which never fails a build', async () => {
     const answer = await drift('--member', 'network', '--fail-on-drift');
     expect(answer.exit).toBe(0);
     expect(new Set(documentOf(answer).records.map(({ status, read }) => `${status} ${read}`))).toEqual(new Set(['recorded state']));
   });
 
-  it('ends with 1 and DRIFT_FOUND with --fail-on-drift', async () => {
+  it('exits with 1 and DRIFT_FOUND under --fail-on-drift', async () => {
     expect(await drift('--member', 'network', '--read', 'plan', '--fail-on-drift')).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND' });
   });
 
-  it('is a stream with --stream, and says in its start from which read it fell back (R3.23, R3.25)', async () => {
+  it('names the fallback in the start line of --stream (R3.23, R3.25)', async () => {
     const whole = (await drift('--member', 'network', '--read', 'plan', '--stream')).printed;
     expect(foldDriftLines(decodeDriftLines(whole), '2027-01-01T00:00:00Z').doubts).toEqual([]);
     terraform({ plan: 1 });
     const fallen = await drift('--member', 'network', '--read', 'plan', '--stream');
     expect(JSON.parse(fallen.printed.split('\n')[0] ?? '')).toMatchObject({ type: 'drift-start', engine: 'terraform', read: 'state', fellBackFrom: 'plan' });
-    expect(fallen).toMatchObject({ exit: 0, complained: expect.stringContaining('What is recorded was read in its place') });
+    expect(fallen).toMatchObject({ exit: 0, complained: expect.stringContaining('Showing the recorded state instead') });
   });
 
-  it('is one block, or one resource, with --resource; one that the read did not come to is not observed', async () => {
+  it('filters by --resource, and reports an unmatched address as not observed', async () => {
     const of = async (address: string) =>
       documentOf(await drift('--member', 'network', '--read', 'plan', '--resource', address)).records.map((one) => `${one.status} ${one.address}`);
     expect(await of('restapi_object.member')).toEqual(['in-sync restapi_object.member["api.v2"]', 'drifted restapi_object.member["web"]']);
@@ -156,7 +156,7 @@ describe('drift of a line that is a stack', () => {
     expect(await of('restapi_object.nowhere')).toEqual(['not-observed restapi_object.nowhere']);
   });
 
-  it('shows the values of what --show or policy lists, and of nothing else', async () => {
+  it('shows only the values listed by --show or the policy', async () => {
     expect((await drift('--member', 'network', '--read', 'plan', '--show', 'restapi_object#api_data.name')).printed).toContain('edited-by-hand');
     clone.write({ 'lockkeeper.yaml': "version: 1\nenvironments:\n  production: { drift: { show: ['restapi_object#api_data.name'] } }\n" });
     expect((await drift('--member', 'network', '--read', 'plan')).printed).toContain('edited-by-hand');
@@ -164,10 +164,10 @@ describe('drift of a line that is a stack', () => {
     expect((await drift('--member', 'network', '--read', 'plan')).printed).not.toContain('edited-by-hand');
   });
 
-  it('that nothing at all was observed of says so in its record, and ends with 1', async () => {
+  it('exits with 1 if nothing was observed', async () => {
     terraform({ version: '1.4.0' });
     const answer = await drift('--member', 'network', '--read', 'plan');
-    expect(answer).toMatchObject({ exit: 1, problem: 'DRIFT_NOT_READ', complained: expect.stringContaining('1.5.0 is the least') });
+    expect(answer).toMatchObject({ exit: 1, problem: 'DRIFT_NOT_READ', complained: expect.stringContaining('1.5.0 or newer') });
     expect(documentOf(answer).records).toEqual([expect.objectContaining({ address: 'network', status: 'not-observed', node: null })]);
   });
 
@@ -179,7 +179,7 @@ describe('drift of a line that is a stack', () => {
     ['no-drift-read', ['--member', 'nothing']],
     ['env-required', ['--member', 'elsewhere']],
     ['command-failed', ['--member', 'elsewhere', '--env', 'preview']],
-  ])('is refused with %s, without records, and nothing is run (R3.28)', async (code, argv) => {
+  ])('fails with %s without running the tool (R3.28)', async (code, argv) => {
     const answer = await drift(...argv);
     expect(answer.exit).toBe(1);
     expect(documentOf(answer)).toMatchObject({ records: [], error: { code } });
@@ -187,7 +187,7 @@ describe('drift of a line that is a stack', () => {
     expect(await drift(...argv, '--stream')).toMatchObject({ exit: 1, printed: '' });
   });
 
-  it('has nothing to list for lines that are no stacks', async () => {
+  it('rejects --show for other kinds of line', async () => {
     await expect(drift('--show', 'a#b')).rejects.toMatchObject({ code: 'USAGE' });
     await expect(drift('--member', 'network', '--show', 'a')).rejects.toMatchObject({ code: 'USAGE' });
   });

@@ -24,18 +24,16 @@ import { readTerraform } from './terraform.ts';
 import { readTerragrunt } from './terragrunt.ts';
 import { type Call, graphOf, type ToolFound, type ToolRead } from './tool-read.ts';
 
-/** A plan of a large stack takes its time; whoever waits has Ctrl-C. */
+/** Large stacks are slow to plan, and the user can press Ctrl-C. */
 const timeoutMs = 60 * 60_000;
 
 /**
- * Reads one stack in the person's working tree, with the tool and the credentials that are at hand: what they would find by typing it. The tool
- * runs in the folder as it is: it initialises nothing (R3.24), takes no lock, and writes nothing there.
- *
- * @throws ReadRefused; Interrupted; LockkeeperError for a plan or a folder that cannot be read.
+ * Reads one stack in the working tree, with the user's own tool and credentials. Does not initialize, lock or modify the folder.
+ * @throws ReadRefused; Interrupted; LockkeeperError if the plan file or folder cannot be read.
  */
 export async function readStack(invocation: DriftInput, surroundings: Surroundings): Promise<Printed> {
   const { member = '', resource, components } = invocation;
-  if (components) throw new ReadRefused('read-unsupported', 'A stack has no components: leave --components out.');
+  if (components) throw new ReadRefused('read-unsupported', '--components is not supported for stacks. Remove the flag.');
   const { line, environment, root } = await stackAtHand(invocation, surroundings);
   const read = readOf(line, invocation.read);
   const folder = folderOf(root, line);
@@ -67,20 +65,24 @@ function readOf({ tool }: StackLine, asked: Read | undefined): Read {
   const reads: readonly Read[] = tool === 'pulumi' ? ['refresh'] : ['state', 'plan'];
   const read = asked ?? reads[0];
   if (read !== undefined && reads.includes(read)) return read;
-  throw new ReadRefused('read-unsupported', `A stack of ${tool} is read as ${listed(reads, 'or')}, and not as ${asked}.`);
+  throw new ReadRefused('read-unsupported', `--read ${asked} is not supported for ${tool}. Use ${listed(reads, 'or')}.`);
 }
 
-/** @throws LockkeeperError PARAM_INVALID for a folder that is none, or lies elsewhere. */
+/** @throws LockkeeperError PARAM_INVALID unless the path is a folder inside the repository. */
 function folderOf(root: string, { root: { path } }: StackLine): string {
   const folder = join(root, path);
   try {
     const [real, top] = [realpathSync(folder), realpathSync(root)];
     if (statSync(real).isDirectory() && `${real}/`.startsWith(`${top}/`)) return folder;
   } catch {}
-  throw new LockkeeperError({ code: 'PARAM_INVALID', message: `There is no folder ${quoted(path)} in this repository.`, hint: 'Correct `path` of the line.' });
+  throw new LockkeeperError({
+    code: 'PARAM_INVALID',
+    message: `Folder ${quoted(path)} was not found in this repository.`,
+    hint: 'Fix the line’s `path` in the plan file.',
+  });
 }
 
-/** What the tool sees is what it would see if the person typed it, without what is Lockkeeper's own. */
+/** The tool inherits the user's environment, except LOCKKEEPER_* and the variables that select a workspace or stack. */
 function callIn(folder: string, { tool }: StackLine, { environment, signal }: Surroundings): Pick<ToolRead, 'call' | 'environment'> {
   const own = Object.entries(environment).filter((one): one is [string, string] => one[1] !== undefined && !one[0].startsWith('LOCKKEEPER_'));
   const seen = Object.fromEntries(own.filter(([name]) => name !== 'TF_WORKSPACE' && name !== 'PULUMI_STACK'));
@@ -110,5 +112,4 @@ function printed(
   return { document, read, engine, ...problem };
 }
 
-/** Which stack was read, beside the records. */
 const stackWords = ({ tool, root: { path, stack } }: StackLine) => ({ tool, path, ...(stack === undefined ? {} : { stack }) });

@@ -25,7 +25,7 @@ it(`says what real tool these tests ran with: ${there.map(({ tool, version }) =>
   expect(Object.keys(minimumVersions)).toContain(there[0]?.tool ?? 'terraform');
 });
 
-describe.each(there)('$tool $version, run in a folder that is a person’s', ({ tool }) => {
+describe.each(there)('$tool $version in a user’s folder', ({ tool }) => {
   let folder: string;
   let scratch: string;
   beforeAll(() => {
@@ -64,7 +64,7 @@ module "inner" { source = "./inner" }
       }).asked,
     );
 
-  /** Every file and folder, with what it holds. */
+  /** Lists every file and folder with its content. */
   function contents(at = folder): string[] {
     return readdirSync(at, { withFileTypes: true }).flatMap((entry) => {
       const path = join(at, entry.name);
@@ -74,7 +74,7 @@ module "inner" { source = "./inner" }
     });
   }
 
-  it('is told apart where it was never initialised, and stays so: no read initialises (R3.24)', async () => {
+  it('reports an uninitialized root without initializing it (R3.24)', async () => {
     const before = contents();
     const { records, unread } = await reading();
     expect(records).toEqual([expect.objectContaining({ address: 'network', status: 'not-observed' })]);
@@ -82,7 +82,7 @@ module "inner" { source = "./inner" }
     expect(contents()).toEqual(before);
   });
 
-  it('is what is pending before the first apply, then in sync; and the folder is as it was, byte for byte', async () => {
+  it('reports pending before the first apply and in sync after, leaving the folder unchanged', async () => {
     typed('init', '-input=false');
     const before = contents();
     const statusOf = async (...more: Parameters<typeof reading>) =>
@@ -102,7 +102,7 @@ module "inner" { source = "./inner" }
     expect(contents()).toEqual(applied);
   });
 
-  it('is read although somebody has its lock, for a read takes none (drift-locked, R2.32)', async () => {
+  it('reads while the state is locked (drift-locked, R2.32)', async () => {
     const lock = join(folder, '.terraform.tfstate.lock.info');
     writeFileSync(lock, JSON.stringify({ ID: 'x', Operation: 'OperationTypeApply', Who: 'somebody' }));
     expect((await reading()).read).toBe('plan');
@@ -110,7 +110,7 @@ module "inner" { source = "./inner" }
     rmSync(lock);
   });
 
-  it('falls back to what is recorded where its plan fails (R3.23)', async () => {
+  it('falls back to the state if the plan fails (R3.23)', async () => {
     const further = join(folder, 'further.tf');
     writeFileSync(further, 'variable "nobody_sets_it" { description = "CANARY" }\n');
     const { records, read, notes } = await reading();
@@ -119,13 +119,13 @@ module "inner" { source = "./inner" }
     expect(JSON.stringify([records, notes])).not.toContain('CANARY');
   });
 
-  it('is refused where the line names a workspace that is not there, and none is made (R3.31)', async () => {
+  it('fails for a missing workspace without creating it (R3.31)', async () => {
     const before = contents();
     await expect(reading({ root: { path: 'infra', stack: 'blue', varFiles: [] } })).rejects.toMatchObject({ code: 'no-drift-read' });
     expect(contents()).toEqual(before);
   });
 
-  it('is of the default workspace where the line names none, whatever somebody has selected', async () => {
+  it('uses the default workspace, whichever is selected', async () => {
     typed('workspace', 'new', 'green');
     expect(new Set((await reading()).records.map(({ status }) => status))).toEqual(new Set(['in-sync']));
     expect(new Set((await reading({ root: { path: 'infra', stack: 'green', varFiles: [] } })).records.map(({ status }) => status))).toEqual(

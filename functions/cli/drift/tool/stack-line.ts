@@ -12,7 +12,6 @@ import type { DriftInput } from '../../model/input.ts';
 import { withEnvironment } from '../read-request.ts';
 import { ReadRefused } from '../refused-read.ts';
 
-/** The stack that a line is, and where it lies on this machine. */
 export interface FoundStack {
   readonly line: StackLine;
   readonly environment: string;
@@ -20,13 +19,13 @@ export interface FoundStack {
   readonly root: string;
 }
 
-/** Whether a member is a line of the plan at hand that is a stack. @throws LockkeeperError for a plan that cannot be read. */
+/** Whether `--member` names a stack line in the local plan file. @throws LockkeeperError if the plan file is invalid. */
 export function isStackLine({ member, stack, plan }: Pick<DriftInput, 'member' | 'stack' | 'plan'>, { cwd }: Pick<Surroundings, 'cwd'>): boolean {
   if (member === undefined || member === defaultPlanName || stack !== undefined) return false;
   return readPlanFile(cwd, plan).plan.lines.some(({ id, adapter, op }) => id === member && registry.find(adapter, op)?.stack !== undefined);
 }
 
-/** @throws ReadRefused where the line is not one of the environment; LockkeeperError as {@link releaseOf} and {@link linesOf} do. */
+/** @throws ReadRefused if the line is not active in the environment. */
 export async function stackAtHand(invocation: DriftInput, { cwd, environment, redactor }: Surroundings): Promise<FoundStack> {
   const { member = '' } = invocation;
   const file = readPlanFile(cwd, invocation.plan);
@@ -34,7 +33,7 @@ export async function stackAtHand(invocation: DriftInput, { cwd, environment, re
   const release = await releaseOf(placed, environment, cwd);
   const active = linesOf(file, contextOf(release)).find(({ id }) => id === member);
   const stack = active && registry.find(active.adapter, active.op)?.stack;
-  if (!active || !stack) throw new ReadRefused('no-drift-read', `${quoted(member)} is no line of this plan in ${release.environment}.`);
+  if (!active || !stack) throw new ReadRefused('no-drift-read', `The plan has no line ${quoted(member)} in ${release.environment}.`);
   const secret = (reference: string): string | undefined => secretAtHand(reference, environment);
   for (const reference of active.secrets) redactor.register(secret(reference) ?? '', reference);
   return { line: stack.of(resolved(active, secret)), environment: release.environment, root: release.folder };
@@ -42,11 +41,11 @@ export async function stackAtHand(invocation: DriftInput, { cwd, environment, re
 
 const environmentsOf = ({ plan }: PlanFile, member: string): readonly string[] => plan.lines.find(({ id }) => id === member)?.environments ?? plan.environments;
 
-/** Outputs of other lines are not known here: their variables have no value of ours, and the folder may have one. */
+/** Other lines' outputs are unknown here, so those variables stay unset and the stack's own defaults apply. */
 const resolved = ({ params }: ActiveLine, secret: (reference: string) => string | undefined) =>
   resolveParams(params, { output: () => ({ value: undefined, sensitive: true }), secret });
 
-/** Of secrets those of the person's own environment alone: a look asks no secret manager. */
+/** A local read resolves only `env://` secrets, and contacts no secret manager. */
 function secretAtHand(reference: string, environment: Surroundings['environment']): string | undefined {
   const parsed = parseReference(reference);
   return parsed?.scheme === 'env' ? environment[parsed.name] : undefined;

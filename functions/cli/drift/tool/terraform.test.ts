@@ -7,8 +7,8 @@ const state = ['terraform show -json -no-color', recording('terraform-drift/stat
 const shownPlan = ['terraform show -json -no-color /', recording('terraform-drift/plan-drift.json')] as const;
 const broken = JSON.stringify({ type: 'diagnostic', diagnostic: { severity: 'error', summary: 'CANARY-in-a-message', address: 'restapi_object.pool[1]' } });
 
-describe('a root of Terraform, read as a plan', () => {
-  it('is what the refresh of the plan found, with paths and no value', async () => {
+describe('reading a Terraform root with a plan', () => {
+  it('reports drifted paths without values', async () => {
     const { asked, calls } = played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], shownPlan]);
     const { records, read, unread } = await readTerraform(asked);
     expect({ read, unread }).toEqual({ read: 'plan', unread: undefined });
@@ -21,7 +21,7 @@ describe('a root of Terraform, read as a plan', () => {
     ]);
   });
 
-  it('shows the values of what is listed, and of nothing else', async () => {
+  it('shows only the listed values', async () => {
     const shown = await readTerraform(
       played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], shownPlan], {
         context: { ...played({ tool: 'terraform' }, []).asked.context, show: [{ type: 'restapi_object', segments: ['api_data', 'name'] }] },
@@ -31,7 +31,7 @@ describe('a root of Terraform, read as a plan', () => {
     expect(JSON.stringify(shown.records)).not.toContain('CANARY');
   });
 
-  it('stands a resource nowhere whose block is gone, and every other below its root (R3.17)', async () => {
+  it('places resources under their root, except those whose block was removed (R3.17)', async () => {
     const mixed = ['terraform show -json -no-color /', recording('terraform/plan-mixed.json')] as const;
     const { records } = await readTerraform(played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], mixed]).asked);
     const undeclared = records.filter(({ status, address }) => status === 'undeclared' && !address.includes('['));
@@ -41,7 +41,7 @@ describe('a root of Terraform, read as a plan', () => {
     for (const { node } of records) expect(node === null || node.startsWith('network/network/')).toBe(true);
   });
 
-  it('falls back to what is recorded when the plan fails, and says of each record from what (R3.23)', async () => {
+  it('falls back to the state if the plan fails, and marks each record (R3.23)', async () => {
     const { asked } = played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', failed('', broken)], state]);
     const { records, read, notes } = await readTerraform(asked);
     expect(read).toBe('state');
@@ -51,7 +51,7 @@ describe('a root of Terraform, read as a plan', () => {
     expect(notes.join()).not.toContain('CANARY');
   });
 
-  it('is not observed where both fail, with what to do, and without a word of the tool (R3.9)', async () => {
+  it('gives a hint without quoting the tool if both reads fail (R3.9)', async () => {
     const { records, unread } = await readTerraform(
       played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', failed('', broken)], ['terraform show', failed('CANARY-too')]]).asked,
     );
@@ -60,7 +60,7 @@ describe('a root of Terraform, read as a plan', () => {
     expect(JSON.stringify([records, unread])).not.toContain('CANARY');
   });
 
-  it('says that a root is not initialised, and initialises nothing (R3.24)', async () => {
+  it('reports an uninitialized root without initializing it (R3.24)', async () => {
     const init = failed('│ Error: Module not installed\n│ run "terraform\n│ init" to install all modules');
     const { asked, calls } = played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', init], ['terraform show', init]]);
     expect((await readTerraform(asked)).records[0]?.unobserved).toEqual({
@@ -71,10 +71,10 @@ describe('a root of Terraform, read as a plan', () => {
   });
 });
 
-describe('a root of OpenTofu, read as its state', () => {
+describe('reading an OpenTofu root from its state', () => {
   const tofu = ['tofu version', printed('{"terraform_version":"1.12.6"}')] as const;
 
-  it('says what is recorded and asks nothing what is live (R3.9)', async () => {
+  it('reports recorded resources without a refresh (R3.9)', async () => {
     const { asked, calls } = played({ tool: 'tofu' }, [tofu, ['tofu show -json', recording('opentofu-drift/state-before.json')]], { read: 'state' });
     const { records, engine } = await readTerraform(asked);
     expect(engine).toBe('tofu');
@@ -82,7 +82,7 @@ describe('a root of OpenTofu, read as its state', () => {
     expect(calls.map(({ line }) => line)).toEqual(['tofu version -json', 'tofu show -json -no-color']);
   });
 
-  it('is of the workspace that the line names, by its variable', async () => {
+  it('selects the line’s workspace by variable', async () => {
     const line = { tool: 'tofu', root: { path: 'infra', stack: 'blue', varFiles: [] } } as const;
     const workspaces = ['tofu workspace list', printed('  default\n* green\n  blue\n\n')] as const;
     const { asked, calls } = played(line, [tofu, workspaces, ['tofu show -json', recording('opentofu-drift/state-before.json')]], { read: 'state' });
@@ -90,11 +90,11 @@ describe('a root of OpenTofu, read as its state', () => {
     expect(calls.map(({ variables }) => variables['TF_WORKSPACE'])).toEqual([undefined, undefined, 'blue']);
   });
 
-  it('is refused where that workspace is not there, and reads no other one in its place (R3.31)', async () => {
+  it('fails if the workspace does not exist (R3.31)', async () => {
     const line = { tool: 'tofu', root: { path: 'infra', stack: 'red', varFiles: [] } } as const;
     const { asked, calls } = played(line, [tofu, ['tofu workspace list', printed('* default\n  reddish\n')]], { read: 'state' });
     await expect(readTerraform(asked)).rejects.toThrow(ReadRefused);
-    await expect(readTerraform(asked)).rejects.toMatchObject({ code: 'no-drift-read', message: expect.stringContaining('no workspace red') });
+    await expect(readTerraform(asked)).rejects.toMatchObject({ code: 'no-drift-read', message: expect.stringContaining('workspace red was not found') });
     expect(calls.every(({ line: said }) => /version|workspace list/.test(said))).toBe(true);
   });
 });
@@ -103,9 +103,9 @@ describe('a tool that cannot be used', () => {
   it.each([
     ['is missing', { end: 'missing' } as const, undefined, 'not installed'],
     ['cannot be executed', { end: 'not-executable' } as const, undefined, 'permissions'],
-    ['is too old', printed('{"terraform_version":"1.4.7"}'), undefined, '1.5.0 is the least'],
+    ['is too old', printed('{"terraform_version":"1.4.7"}'), undefined, '1.5.0 or newer'],
     ['is another one than the line pins', printed('{"terraform_version":"1.11.4"}'), '1.10.0', 'pins terraform 1.10.0'],
-    ['does not say its version', printed('nothing of the kind'), undefined, 'does not say its version'],
+    ['does not say its version', printed('nothing of the kind'), undefined, 'Cannot determine the version'],
   ])('%s: nothing is observed, and the record says what to do', async (_, answer, version, says) => {
     const { asked, calls } = played({ tool: 'terraform', ...(version === undefined ? {} : { version }) }, [['terraform version', answer]]);
     const { records } = await readTerraform(asked);

@@ -27,10 +27,9 @@ import type { ToolFound, ToolRead } from './tool-read.ts';
 import { missingWords, unread, versionWords } from './unread.ts';
 
 /**
- * Reads a root of Terraform or OpenTofu in the folder as it is: what is recorded (`state`), or what a plan's refresh finds (`plan`). Never
- * initialises anything (R3.24), and takes no lock. A plan that fails falls back to what is recorded (R3.23).
- *
- * @throws ReadRefused for a workspace that is not there: no other one is read in its place (R3.31).
+ * Reads a Terraform or OpenTofu root from its state or from a refreshing plan, without init or a lock. If the plan fails, falls back to the
+ * state.
+ * @throws ReadRefused if the workspace does not exist.
  */
 export async function readTerraform(asked: ToolRead): Promise<ToolFound> {
   const { tool } = asked.line;
@@ -48,7 +47,7 @@ export async function readTerraform(asked: ToolRead): Promise<ToolFound> {
   return readRoot({ ...asked, call: (args, variables) => asked.call(withEarlyVariables(args, varFilesOf(asked), tool, used ?? ''), variables) }, of);
 }
 
-/** What the user types. */
+/** The program to name in messages. */
 const programOf = ({ line, unitFolder }: ToolRead): string => (unitFolder === undefined ? line.tool : 'terragrunt');
 
 async function readRoot(asked: ToolRead, of: Pick<ToolFound, 'engine' | 'read'>): Promise<ToolFound> {
@@ -65,7 +64,7 @@ async function readRoot(asked: ToolRead, of: Pick<ToolFound, 'engine' | 'read'>)
   if ('failed' in state || state.records.length === 0) return unread(asked, of, 'read-failed', why);
   return {
     ...found({ ...of, read: 'state' }, { ...state, records: state.records.map((record) => driftRecord({ ...record, fellBackFrom: 'plan' })) }),
-    notes: [`${why} What is recorded was read in its place, which says nothing of what is there.`, ...state.notes],
+    notes: [`${why} Showing the recorded state instead, which may differ from the live state.`, ...state.notes],
   };
 }
 
@@ -109,13 +108,13 @@ function parsed(read: () => Come): Came {
   }
 }
 
-/** Of a failure that is not known no word is told: what a tool says may hold values. Whoever types the command reads it all. */
+/** Never quotes the tool's output, which may contain secret values. Suggests the command that shows it instead. */
 function words(asked: ToolRead, failed: CommandOutcome | UnreadableError, command: 'plan' | 'show'): string {
   const { root } = asked.line;
   const tool = programOf(asked);
-  if (failed instanceof UnreadableError) return `What \`${tool} show -json\` printed was not understood: ${failed.says}.`;
-  if (failed.end === 'timed-out') return `\`${tool} ${command}\` did not end in time.`;
-  if (failed.end === 'too-large') return `\`${tool} ${command}\` printed more than is read.`;
+  if (failed instanceof UnreadableError) return `Cannot parse the output of \`${tool} show -json\`: ${failed.says}.`;
+  if (failed.end === 'timed-out') return `\`${tool} ${command}\` timed out.`;
+  if (failed.end === 'too-large') return `\`${tool} ${command}\` exceeded the output size limit.`;
   const why = failed.end === 'failed' ? summarizeFailure(`${failed.bytes.toString('utf8')}\n${failed.stderr}`) : undefined;
   if (why?.needsInit) return initWords(asked);
   const at = why?.address === undefined ? '' : ` at ${why.address}`;
@@ -123,12 +122,11 @@ function words(asked: ToolRead, failed: CommandOutcome | UnreadableError, comman
   return `\`${tool} ${command}\` failed${at}${position}: run \`${tool} ${command === 'plan' ? 'plan -lock=false' : 'show'}\` in ${root.path} to see why.`;
 }
 
-const initWords = (asked: ToolRead): string =>
-  `This root is not initialised as it stands, and a read initialises nothing: run \`${programOf(asked)} init\` in ${asked.line.root.path}.`;
+const initWords = (asked: ToolRead): string => `This root is not initialised: run \`${programOf(asked)} init\` in ${asked.line.root.path}.`;
 
 /**
- * The variables that name the workspace; undefined where it cannot be asked for. A tool that is told a workspace which is not there would make it:
- * so it is looked for first. Without one the line means `default`, whatever somebody has selected in the folder.
+ * Returns the variables that select the workspace, or undefined if workspaces cannot be listed. Checks that it exists first, because the tool
+ * would create it. A line without a workspace uses `default`, whichever is selected in the folder.
  */
 async function workspaceOf({ call, folder, environment, line: { root, tool } }: ToolRead): Promise<Record<string, string> | undefined> {
   const variables = terraformEnvironment(root);
@@ -136,10 +134,10 @@ async function workspaceOf({ call, folder, environment, line: { root, tool } }: 
   const listed = await call(workspaceListArgs, terraformEnvironment({}));
   if (listed.end !== 'output') return undefined;
   if (workspacesIn(listed.bytes.toString('utf8')).includes(root.stack)) return variables;
-  throw new ReadRefused('no-drift-read', `There is no workspace ${root.stack} of ${tool} in ${root.path}, and no other one is read in its place.`);
+  throw new ReadRefused('no-drift-read', `The ${tool} workspace ${root.stack} was not found in ${root.path}.`);
 }
 
-/** Whether a workspace is selected in the folder that the line does not mean. With HCP Terraform the selection is the configuration's own. */
+/** Always false for HCP Terraform, where the configuration selects the workspace. */
 function selectedElsewhere(folder: string, given: string | undefined): boolean {
   const data = resolve(folder, given || '.terraform');
   const text = (name: string): string => {

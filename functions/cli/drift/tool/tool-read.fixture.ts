@@ -9,10 +9,10 @@ export const recording = (name: string): CommandOutcome => ({ end: 'output', byt
 export const printed = (text: string): CommandOutcome => ({ end: 'output', bytes: Buffer.from(text) });
 export const failed = (stderr: string, text = '', exit = 'exit 1'): CommandOutcome => ({ end: 'failed', exit, bytes: Buffer.from(text), stderr });
 
-/** What a tool answers to a call: by the first words of its arguments that match. Anything else is a mistake of the test. */
+/** Fake tool responses, matched by command prefix. An unmatched call fails the test. */
 export type Answers = readonly (readonly [words: string, answer: CommandOutcome])[];
 
-/** A read whose tool answers as it is told, and the calls it got. */
+/** Returns a read that uses a fake tool, and the calls made to it. */
 export function played(line: Pick<StackLine, 'tool'> & Partial<StackLine>, answers: Answers, more: Partial<ToolRead> = {}) {
   const calls: { readonly line: string; readonly variables: Readonly<Record<string, string>> }[] = [];
   const asked: ToolRead = {

@@ -4,30 +4,30 @@ import type { ReaderContext } from '../../../../shared/drift/readers/parsing/rea
 import type { StackLine } from '../../../../shared/model/op/op.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 
-/** A tool called once in the stack's folder: its arguments, variables beside those of the person's own environment, and another program than the line's. */
+/** Runs the line's tool, or `program`, in the stack's folder. `variables` are added to the user's environment. */
 export type Call = (args: readonly string[], variables?: Readonly<Record<string, string>>, program?: string) => Promise<CommandOutcome>;
 
-/** A stack that is read where it lies in a person's working tree: the folder as it is, nothing initialised, nothing locked, nothing written. */
+/** A request to read a stack in the user's working tree. */
 export interface ToolRead {
-  /** The line's id: the member of its records. */
+  /** The line's id, used as the `member` of its records. */
   readonly member: string;
   readonly line: StackLine;
   readonly read: Read;
-  /** One address alone. */
+  /** Limits the read to one address. */
   readonly resource?: string;
   readonly context: ReaderContext;
-  /** Absolute. */
+  /** The stack's absolute path. */
   readonly folder: string;
   /** Under Terragrunt: the unit's folder, while `folder` is where its engine runs. */
   readonly unitFolder?: string;
-  /** Private, removed after the read: a plan file holds values in clear text. */
+  /** A private temporary folder, deleted after the read because saved plans hold secrets in plain text. */
   readonly scratch: string;
-  /** What the tool sees of the person's own environment. */
+  /** The variables that the tool inherits. */
   readonly environment: Readonly<Record<string, string>>;
   readonly call: Call;
 }
 
-/** What a read came to. `unread`: nothing at all could be observed, and why. */
+/** `unread` gives the reason if nothing could be observed. */
 export interface ToolFound {
   readonly engine: Engine;
   readonly read: Read;
@@ -36,5 +36,5 @@ export interface ToolFound {
   readonly unread?: string;
 }
 
-/** Where no graph is at hand, the rule alone says where a record stands; a Terraform member's root has the member's name. */
+/** A stand-in graph that accepts every node, so that records are placed by address alone. Its root is named after the member. */
 export const graphOf = (member: string): MemberGraph => ({ root: member, has: () => true });

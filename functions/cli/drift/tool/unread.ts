@@ -4,7 +4,7 @@ import type { Engine, Read, UnobservedReason } from '../../../../shared/drift/fo
 import { minimumVersions, versionFault } from '../../../../shared/iac/values/version.ts';
 import type { ToolFound, ToolRead } from './tool-read.ts';
 
-/** One record that says why nothing is known, of the address that was asked for, else of the line. It is neither in sync nor drift. */
+/** Returns a single not-observed record, for the requested address or the whole line. */
 export function unread(asked: ToolRead, of: { readonly engine: Engine; readonly read: Read }, reason: UnobservedReason, detail: string): ToolFound {
   const { member, resource: address = member, context } = asked;
   const place = address === member ? { node: null } : nodeOf({ member, address }, context.graph);
@@ -12,22 +12,22 @@ export function unread(asked: ToolRead, of: { readonly engine: Engine; readonly 
   return { ...of, records: [record], notes: [], unread: detail };
 }
 
-/** What keeps the tool that is there from being used, with what to do; undefined: nothing. */
+/** Explains why the installed version is unusable, if it is. */
 export function versionWords({ tool, version }: ToolRead['line'], found: string | undefined): string | undefined {
   switch (versionFault(tool, found, version)) {
     case undefined:
       return undefined;
     case 'wrong':
-      return `The line pins ${tool} ${version}, and ${found} is on the PATH: put that version there.`;
+      return `The line pins ${tool} ${version}, but ${found} is on the PATH. Install the pinned version.`;
     case 'too-old':
-      return `${tool} ${found} is on the PATH, and ${minimumVersions[tool]} is the least that is read: update it.`;
+      return `${tool} ${found} is too old. Install ${minimumVersions[tool]} or newer.`;
     case 'unknown':
-      return `What is called ${tool} on the PATH does not say its version: put ${tool} ${version ?? `${minimumVersions[tool]} or newer`} there.`;
+      return `Cannot determine the version of ${tool} on the PATH. Install ${tool} ${version ?? `${minimumVersions[tool]} or newer`}.`;
   }
 }
 
-/** Why a program did not run at all, with what to do; undefined: it ran. */
+/** Explains why the program could not start, if it did not. */
 export function missingWords(tool: string, end: string): string | undefined {
   if (end === 'missing') return `${tool} is not installed, or not on the PATH: install it.`;
-  return end === 'not-executable' ? `${tool} was found on the PATH and cannot be executed: look at its permissions.` : undefined;
+  return end === 'not-executable' ? `${tool} is on the PATH but is not executable. Check its permissions.` : undefined;
 }

@@ -3,7 +3,7 @@ import { fakeVariables } from './fake-cloud.ts';
 
 const urls = { neon: 'n', vercel: 'v', clerk: 'c', github: 'g', rest: 'r', slack: 's' };
 
-it('says where the fakes are, and gives them credentials that are none', () => {
+it('sets the simulator’s URLs and dummy credentials', () => {
   expect(fakeVariables({ urls })).toEqual({
     SECRETS_SOURCE: 'simulated',
     NEON_API_KEY: 'simulated-neon-key',

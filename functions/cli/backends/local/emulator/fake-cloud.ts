@@ -4,7 +4,7 @@ import { type Sim, startSim } from '../../../../../infra/simulator/sim.ts';
 /** Long enough that a line is seen waiting for its deployment, short enough that the next command finds it done. */
 const buildMs = 1_500;
 
-/** The fake cloud of a state folder: kept there between commands, it knows every project it is asked for, and builds end well. */
+/** Starts the simulated providers, which persist in the state folder. Every project exists and every build succeeds. */
 export async function startFakeCloud(folder: string): Promise<Sim> {
   const sim = await startSim({ file: join(folder, 'cloud.json') });
   sim.control.set({
@@ -14,7 +14,7 @@ export async function startFakeCloud(folder: string): Promise<Sim> {
   return sim;
 }
 
-/** Where the fakes are. Credentials and secrets are simulated (`SECRETS_SOURCE`): the variables of real ones are covered up as well. */
+/** Points the adapters at the simulator, and overrides any real credentials in the environment. */
 export function fakeVariables({ urls }: Pick<Sim, 'urls'>): Record<string, string> {
   return {
     SECRETS_SOURCE: 'simulated',

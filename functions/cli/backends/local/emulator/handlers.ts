@@ -1,9 +1,6 @@
 import type { LocalStackOptions } from '../../../../../infra/local/stack.ts';
 
-/**
- * The functions of the stack, from this same bundle: one copy of the SDK and of the domain is loaded, not one each. Each is evaluated
- * when it is first invoked. `dist/functions` holds the same entry points once more, for a deployment.
- */
+/** The Lambda handlers, loaded on first invocation. They come from the CLI's bundle so that they share one copy of the AWS SDK. */
 export const handlers: LocalStackOptions['handlers'] = {
   'github-webhook': async () => (await import('../../../../github-webhook/handler.ts')).handler,
   'slack-interaction': async () => (await import('../../../../slack-interaction/handler.ts')).handler,

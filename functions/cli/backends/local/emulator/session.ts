@@ -9,33 +9,30 @@ import { handlers } from './handlers.ts';
 import { programs } from './programs.ts';
 import { packagedTemplate, withConcurrency, withoutWorkers } from './template.ts';
 
-/** How a folder's state is to be used. */
 export interface SessionOptions {
-  /** The state folder; it exists. */
+  /** The state folder, which must exist. */
   readonly folder: string;
-  /** Who uses it, for others that find it in use. */
+  /** Shown to other processes that find the folder in use. */
   readonly command: string;
-  /** `work`: runs go on while the session is open. `look`: nothing is set going. */
+  /** Workers run only in a `write` session. */
   readonly purpose: 'write' | 'read';
   readonly sim: boolean;
-  /** Folder of the git repository. */
   readonly gitFolder: string;
   readonly concurrency?: number;
   readonly note: (text: string) => void;
-  /** What the emulators say; for debugging. */
+  /** Receives the emulator's debug log. */
   readonly log: (message: string, error?: unknown) => void;
 }
 
-/** Tells attached commands that no run goes on here. */
+/** Tells attached processes that this emulator has no workers. */
 const lookingOnly = 'LOCKKEEPER_LOOKING_ONLY';
 
-/** How long a command waits for one that only looks, ms. */
+/** How long a writing command waits for a read-only command to release the folder. */
 const patience = 30_000;
 
 /**
- * Takes the folder, or attaches to the command that has it. A command that has something to run waits for one that only looks.
- *
- * @throws LockkeeperError STATE_FOLDER when the folder does not become free; TEMPLATE_UNSUPPORTED.
+ * Locks the state folder and starts the emulator, or attaches to the process that holds the lock.
+ * @throws LockkeeperError STATE_FOLDER, TEMPLATE_UNSUPPORTED
  */
 export async function openSession(options: SessionOptions): Promise<Session> {
   const end = Date.now() + patience;
@@ -71,7 +68,7 @@ async function hold(held: Held, options: SessionOptions): Promise<Session> {
     since,
     async close() {
       if (held.attached() > 0)
-        options.note(`Waiting for ${held.attached() === 1 ? 'the command' : `${held.attached()} commands`} that this folder's stack also runs for.`);
+        options.note(`Waiting for ${held.attached() === 1 ? 'another command' : `${held.attached()} other commands`} to finish using the local emulator.`);
       await held.alone();
       await abandon();
     },
@@ -82,7 +79,7 @@ async function hold(held: Held, options: SessionOptions): Promise<Session> {
 function use(attached: Attached, { purpose, note }: SessionOptions): Session {
   const { holder, environment } = attached;
   if (purpose === 'write') {
-    note(`\`${holder.command}\` (process ${holder.pid}) runs the stack of this folder: this command runs there too, with the credentials of that process.`);
+    note(`Using the local emulator started by \`${holder.command}\` (process ${holder.pid}), with the credentials of that process.`);
   }
   const detach = async () => attached.detach();
   return { holds: false, store: storeOf(environment), since: 0, close: detach, abandon: detach };

@@ -14,13 +14,13 @@ function mappings({ Resources }: typeof template) {
   );
 }
 
-it('sets how many lines are worked on at a time, and nothing else', () => {
+it('changes only the line worker’s concurrency', () => {
   const [before, after] = [mappings(template), mappings(withConcurrency(template, 1))];
   expect(after.filter(({ entry }) => entry === 'line-worker').map(({ ScalingConfig }) => ScalingConfig)).toEqual([{ MaximumConcurrency: 1 }]);
   expect(after.filter(({ entry }) => entry !== 'line-worker')).toEqual(before.filter(({ entry }) => entry !== 'line-worker'));
 });
 
-it('lets nothing read the queues for whoever only looks', () => {
+it('disables all queue consumers for read-only commands', () => {
   const off = mappings(withoutWorkers(template));
   expect(off).toHaveLength(4);
   for (const { Enabled } of off) expect(Enabled).toBe(false);

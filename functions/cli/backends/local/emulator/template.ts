@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { SynthesizedTemplate } from '../../../../../infra/local/template/template.ts';
 
-/** A resource as far as it is looked at or changed here. */
 interface Resource {
   readonly Type?: string;
   readonly Properties?: Readonly<Record<string, unknown>>;
@@ -10,10 +9,10 @@ interface Resource {
 
 type Template = SynthesizedTemplate & { readonly Resources: Readonly<Record<string, Resource>> };
 
-/** The stack this version runs: the build writes it beside the bundle, with the times of a person's machine. */
+/** Reads the CloudFormation template that the build writes next to the bundle. It uses the local timing settings. */
 export const packagedTemplate = (): Template => JSON.parse(readFileSync(new URL('../template.json', import.meta.url), 'utf8')) as Template;
 
-/** The template with so many lines worked on at a time. In AWS it takes two at least; the embedded stack takes one. */
+/** Sets how many lines are processed in parallel. AWS requires at least 2; the emulator also accepts 1. */
 export function withConcurrency(template: Template, lines: number): Template {
   const worker = Object.entries(template.Resources).find(([, { Metadata }]) => Metadata?.['lockkeeper:entry'] === 'line-worker')?.[0];
   return changed(template, ({ Properties = {} }) => {
@@ -22,7 +21,7 @@ export function withConcurrency(template: Template, lines: number): Template {
   });
 }
 
-/** The template with nothing reading the queues: for commands that only look, and must not set anything going. */
+/** Disables the queue consumers, so that a read-only command cannot advance a run. */
 export const withoutWorkers = (template: Template): Template => changed(template, ({ Properties }) => ({ ...Properties, Enabled: false }));
 
 function changed(template: Template, change: (mapping: Resource) => Readonly<Record<string, unknown>> | undefined): Template {
