@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../shared/errors/error.ts';
-import { commandIn, parseCommandLine } from './command-line.ts';
+import { findCommandName, parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
 import { commands, commandTable } from './command-table.ts';
 
@@ -49,9 +49,9 @@ describe('a command line', () => {
       '--sim',
       '--json',
     ];
-    const said = { env: 'preview', pr: 42, branch: 'b', sha: 'abc', plan: 'p.yaml', stateDir: 's', concurrency: 8, sim: true, json: true, local: false };
-    expect(parse(...flags, 'apply', '--reconcile')).toEqual({ invocation: { command: 'apply', ...said, reconcile: true, wait: false, waitTimeout: 600 } });
-    expect(parse('apply', '--reconcile', ...flags)).toEqual({ invocation: { command: 'apply', ...said, reconcile: true, wait: false, waitTimeout: 600 } });
+    const output = { env: 'preview', pr: 42, branch: 'b', sha: 'abc', plan: 'p.yaml', stateDir: 's', concurrency: 8, sim: true, json: true, local: false };
+    expect(parse(...flags, 'apply', '--reconcile')).toEqual({ invocation: { command: 'apply', ...output, reconcile: true, wait: false, waitTimeout: 600 } });
+    expect(parse('apply', '--reconcile', ...flags)).toEqual({ invocation: { command: 'apply', ...output, reconcile: true, wait: false, waitTimeout: 600 } });
   });
 
   it('takes a run for receipt and log', () => {
@@ -119,8 +119,8 @@ describe('a command line', () => {
 
 describe('findCommandName', () => {
   it('returns the first argument that is a command', () => {
-    expect(commandIn(['--nothing', 'apply'])).toBe('apply');
-    expect(commandIn(['--nothing', 'toString'])).toBeNull();
+    expect(findCommandName(['--nothing', 'apply'])).toBe('apply');
+    expect(findCommandName(['--nothing', 'toString'])).toBeNull();
   });
 });
 

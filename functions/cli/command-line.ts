@@ -1,9 +1,9 @@
 import { Command, CommanderError } from 'commander';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { didYouMean } from '../../shared/errors/nearest.ts';
-import { pullRequestIn } from './checkout/ref-forms.ts';
+import { parsePullRequest } from './checkout/ref-forms.ts';
 import type { CommandName, CommandSpec } from './command-table.ts';
-import { commands, commandTable, positive } from './command-table.ts';
+import { commands, commandTable, parsePositiveInteger } from './command-table.ts';
 import type { Invocation } from './model/input.ts';
 
 /** Either a command to run, or help or version text to print. */
@@ -13,7 +13,7 @@ export type CommandLine = { readonly invocation: Invocation } | { readonly text:
 export function parseCommandLine(argv: readonly string[], version: string): CommandLine {
   let invocation: Invocation | undefined;
   const printed: string[] = [];
-  const program = programOf(version, (parsed) => {
+  const program = buildProgram(version, (parsed) => {
     invocation = parsed;
   });
   for (const each of [program, ...program.commands, ...program.commands.flatMap((command) => command.commands)]) {
@@ -31,14 +31,14 @@ export function parseCommandLine(argv: readonly string[], version: string): Comm
     program.parse(argv.length === 0 ? ['--help'] : [...argv], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode !== 0) throw usage(error, argv, program);
+    if (error.exitCode !== 0) throw usageError(error, argv, program);
   }
   if (invocation) return { invocation };
   return { text: printed.join('') };
 }
 
 /** Finds the command's name even if the arguments are invalid, for the JSON error envelope. */
-export const commandIn = (argv: readonly string[]): CommandName | null =>
+export const findCommandName = (argv: readonly string[]): CommandName | null =>
   (argv.find((word) => Object.hasOwn(commands, word)) as CommandName | undefined) ?? null;
 
 const overview = `
@@ -51,7 +51,7 @@ Examples:
 The pull request, branch and commit come from the flags, then LOCKKEEPER_CTX_*,
 then CI variables, then git.`;
 
-function programOf(version: string, onParsed: (invocation: Invocation) => void): Command {
+function buildProgram(version: string, onParsed: (invocation: Invocation) => void): Command {
   const program = new Command('lockkeeper')
     .description('Plan, approve and apply the changes in release.plan.yaml.')
     .version(version, '--version', 'print the version')
@@ -67,7 +67,7 @@ function programOf(version: string, onParsed: (invocation: Invocation) => void):
     .option('--sim', 'use simulated providers; needs no credentials')
     .option('--stack <name>', 'use the installation in this CloudFormation stack')
     .option('--local', 'run locally even if lockkeeper.yaml sets `stack`')
-    .option('--concurrency <number>', 'number of lines to process in parallel', positive)
+    .option('--concurrency <number>', 'number of lines to process in parallel', parsePositiveInteger)
     .addHelpText('after', overview);
   for (const [fullName, spec] of Object.entries<CommandSpec>(commandTable)) {
     const [name = '', subcommand] = fullName.split(' ');
@@ -80,32 +80,32 @@ function programOf(version: string, onParsed: (invocation: Invocation) => void):
       .description(`${spec.summary}. ${spec.details ?? ''}`.trimEnd())
       .allowExcessArguments(false)
       .addHelpText('after', `\nExamples:\n${examples.join('\n')}`);
-    for (const { usage, help } of spec.arguments ?? []) command.argument(usage, help);
+    for (const { usage: usageError, help } of spec.arguments ?? []) command.argument(usageError, help);
     for (const option of spec.options ?? []) command.addOption(option);
-    command.action(() => onParsed(invocationOf(name, spec, command)));
+    command.action(() => onParsed(buildInvocation(name, spec, command)));
   }
   return program;
 }
 
-function invocationOf(name: string, spec: CommandSpec, command: Command): Invocation {
+function buildInvocation(name: string, spec: CommandSpec, command: Command): Invocation {
   const { pr, ...flags } = command.optsWithGlobals<Partial<Invocation> & Pick<Invocation, 'plan' | 'stateDir'>>();
   const positional: Partial<Invocation> = Object.fromEntries(command.args.map((value, index) => [spec.arguments?.[index]?.field, value]));
   if (flags.full && positional.digest === undefined)
     throw new LockkeeperError({ code: 'USAGE', message: '--full needs the digest of a plan.', hint: 'Find it with `lockkeeper runs`.' });
-  if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env) throw otherEnvironment(name, flags.env, positional.env);
+  if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env) throw conflictingEnvironments(name, flags.env, positional.env);
   return { json: false, sim: false, local: false, reconcile: false, ...flags, ...(pr ? { pr } : {}), command: name, ...positional };
 }
 
-function otherEnvironment(name: string, flag: string, named: string): LockkeeperError {
+function conflictingEnvironments(name: string, flag: string, named: string): LockkeeperError {
   const message = `Conflicting environments for ${name}: ${named} and --env ${flag}.`;
   return new LockkeeperError({ code: 'USAGE', message, hint: `Name one environment: \`lockkeeper ${name} <environment>\`.` });
 }
 
 /** Some CI hosts say `false` outside a pull request. An empty `--pr "$PR"` stays an error: taken as no pull request, it would point a `destroy` at the branch. */
-const pullRequest = (text: string): number | false => text !== 'false' && (pullRequestIn(text) ?? positive(text));
+const pullRequest = (text: string): number | false => text !== 'false' && (parsePullRequest(text) ?? parsePositiveInteger(text));
 
 /** Converts a parser error to a one-sentence USAGE error with a spelling suggestion. */
-function usage(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
+function usageError(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
   if (error.code === 'commander.help') {
     return new LockkeeperError({
       code: 'USAGE',
@@ -115,7 +115,7 @@ function usage(error: CommanderError, argv: readonly string[], program: Command)
   }
   const message = error.message.replace(/^error: /, '').replace(/\n[\s\S]*$/, '');
   const word = /unknown (?:option|command) '([^']*)'/.exec(message)?.[1];
-  const command = program.commands.find((one) => one.name() === commandIn(argv));
+  const command = program.commands.find((one) => one.name() === findCommandName(argv));
   const flags = [program, ...(command ? [command] : [])].flatMap((one) => one.options.map((option) => option.long ?? ''));
   const guess = word === undefined ? '' : didYouMean(word, word.startsWith('-') ? [...flags, '--help'] : Object.keys(commands));
   const hint = `Run \`lockkeeper ${command ? `${command.name()} ` : ''}--help\`.`;

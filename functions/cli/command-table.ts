@@ -39,7 +39,7 @@ const required = (usage: string, help: string): Option => flag(usage, help).make
 const repeatable = (usage: string, help: string): Option =>
   flag(usage, `${help} (repeatable)`).argParser<string[]>((value, earlier = []) => [...earlier, value]);
 
-export function positive(text: string): number {
+export function parsePositiveInteger(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('It must be a positive integer.');
 }
@@ -100,7 +100,7 @@ export const commands = {
       reconcile,
       recreate,
       flag('--wait', 'wait for deployments and other events, or for another run to release the lease').default(false),
-      flag('--wait-timeout <seconds>', 'how long --wait waits').argParser(positive).default(600),
+      flag('--wait-timeout <seconds>', 'how long --wait waits').argParser(parsePositiveInteger).default(600),
     ],
     examples: ['--sim', '--pr 42 --wait', '--env production --stack Lockkeeper'],
     load: async () => (await import('./commands/run.ts')).runCommand('apply'),

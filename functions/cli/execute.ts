@@ -1,11 +1,11 @@
 import type { Backend } from './backends/backend.ts';
-import { judgeWhere } from './backends/check-target.ts';
+import { checkTarget } from './backends/check-target.ts';
 import type { CommandName, CommandSpec } from './command-table.ts';
 import { commandTable } from './command-table.ts';
 import type { CommandHandler } from './commands/command.ts';
-import type { Surroundings } from './model/context.ts';
+import type { Context } from './model/context.ts';
 import type { Target } from './model/input.ts';
-import type { Answer } from './model/result.ts';
+import type { CommandResult } from './model/result.ts';
 
 export type InputOf<Name extends CommandName> = Target & Parameters<Awaited<ReturnType<(typeof commandTable)[Name]['load']>>>[0];
 
@@ -14,15 +14,15 @@ export type InputOf<Name extends CommandName> = Target & Parameters<Awaited<Retu
  *
  * @throws LockkeeperError, Interrupted
  */
-export async function execute<Name extends CommandName>(name: Name, input: InputOf<Name>, context: Surroundings): Promise<Answer> {
+export async function execute<Name extends CommandName>(name: Name, input: InputOf<Name>, context: Context): Promise<CommandResult> {
   const { access = 'write', load }: CommandSpec = commandTable[name];
-  if (access !== 'files') await judgeWhere(input, context.cwd, access);
+  if (access !== 'files') await checkTarget(input, context.cwd, access);
   const handler = (await load()) as CommandHandler<InputOf<Name>>;
   return handler(input, { ...context, backend: selectBackend(name, input, context) });
 }
 
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */
-function selectBackend(command: string, target: Target, context: Surroundings): Backend {
+function selectBackend(command: string, target: Target, context: Context): Backend {
   const load = async (): Promise<Backend> =>
     target.stack === undefined
       ? (await import('./backends/local/backend.ts')).createLocalBackend({ ...target, command }, context)

@@ -13,16 +13,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const bundle = join(root, 'dist', 'cli', 'main.mjs');
 const builder = join(root, 'infra', 'build.ts');
 // npm rewrites node_modules/.package-lock.json on every install, so a bundle of the previous dependencies counts as stale.
-const sources = [
-  'adapters.ts',
-  'functions',
-  'infra',
-  'shared',
-  'events',
-  'package.json',
-  'package-lock.json',
-  'node_modules/.package-lock.json',
-];
+const sources = ['adapters.ts', 'functions', 'infra', 'shared', 'events', 'package.json', 'package-lock.json', 'node_modules/.package-lock.json'];
 
 const packaged = packagedNode();
 if (isStale()) build(packaged ?? process.execPath);

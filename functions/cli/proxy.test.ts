@@ -26,7 +26,7 @@ async function fakeProxy(status = 200): Promise<{ port: number; seen: string[]; 
   return { port, seen, variables: { http_proxy: `u:p%40@127.0.0.1:${port}` } };
 }
 
-const toLoopback: Resolve = (_name, answer) => answer(null, [{ address: '127.0.0.1', family: 4 }]);
+const toLoopback: Resolve = (_name, respond) => respond(null, [{ address: '127.0.0.1', family: 4 }]);
 const allowed = (): undefined => undefined;
 
 it('sends provider requests through the proxy, but not those to the local emulator', async () => {

@@ -1,9 +1,9 @@
 import http from 'node:http';
 import { proxySettings } from '../../shared/policy/proxy-settings.ts';
-import type { Surroundings } from './model/context.ts';
+import type { Context } from './model/context.ts';
 
 /** Sends this process's `fetch` requests through the proxy that the environment names. @throws LockkeeperError USAGE for a bad address. */
-export function followProxyVariables(environment: Surroundings['environment'], note: (text: string) => void): void {
+export function followProxyVariables(environment: Context['environment'], note: (text: string) => void): void {
   const settings = proxySettings(environment);
   if (!settings) return;
   if (typeof http.setGlobalProxyFromEnv !== 'function') {

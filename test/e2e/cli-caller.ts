@@ -58,26 +58,26 @@ export function caller(program: string, node: string = process.execPath): Caller
   function start(...args: string[]): Running {
     const child = spawn(node, [program, ...args], { cwd: folder, env: { ...shell, ...compiled, ...environment }, stdio: ['ignore', 'pipe', 'pipe'] });
     running.add(child);
-    const said = { stdout: '', stderr: '' };
-    const told = new EventTarget();
+    const output = { stdout: '', stderr: '' };
+    const events = new EventTarget();
     for (const name of ['stdout', 'stderr'] as const) {
       child[name].setEncoding('utf8').on('data', (text: string) => {
-        said[name] += text;
-        told.dispatchEvent(new Event('said'));
+        output[name] += text;
+        events.dispatchEvent(new Event('said'));
       });
     }
     const ended = once(child, 'close').then(([exit, signal]) => {
       running.delete(child);
-      told.dispatchEvent(new Event('said'));
-      return { exit: exit as number | null, signal: signal as NodeJS.Signals | null, ...said };
+      events.dispatchEvent(new Event('said'));
+      return { exit: exit as number | null, signal: signal as NodeJS.Signals | null, ...output };
     });
     return {
       child,
       ended,
       says: async (pattern) => {
-        while (!pattern.test(said.stderr)) {
-          if (!running.has(child)) throw new Error(`the command exited without printing ${String(pattern)}: ${said.stderr}`);
-          await once(told, 'said');
+        while (!pattern.test(output.stderr)) {
+          if (!running.has(child)) throw new Error(`the command exited without printing ${String(pattern)}: ${output.stderr}`);
+          await once(events, 'said');
         }
       },
     };

@@ -22,7 +22,7 @@ afterEach(() => {
 let first: { readonly asked: Asked; readonly me: Caller; readonly saved: string } | undefined;
 
 /** Requests approval once. Later calls restore the folder at the same path, because the repository id depends on it. */
-async function asked(): Promise<Asked> {
+async function requestApproval(): Promise<Asked> {
   if (first) {
     me = first.me;
     me.restore(first.saved);
@@ -37,7 +37,7 @@ async function asked(): Promise<Asked> {
 
 describe('a release to production from a terminal', () => {
   it('requests approval, shows the plan and next commands, and writes nothing (I7)', async () => {
-    const { run, digest, expiresAt, commands, receipt } = await asked();
+    const { run, digest, expiresAt, commands, receipt } = await requestApproval();
     expect(digest).toMatch(/^[0-9a-f]{64}$/);
     expect(Date.parse(expiresAt)).toBeGreaterThan(Date.now());
     expect(commands).toEqual({ approve: `lockkeeper approve ${digest.slice(0, 12)} --sim`, reject: `lockkeeper reject ${digest.slice(0, 12)} --sim` });
@@ -63,7 +63,7 @@ describe('a release to production from a terminal', () => {
   });
 
   it('is applied after approval, with the unverified approver in the receipt', async () => {
-    const { run, digest } = await asked();
+    const { run, digest } = await requestApproval();
     const approved = await me.json('approve', digest.slice(0, 12), '--sim');
     const decision = { verdict: 'approve', person: userInfo().username, standing: 'unverified, self' };
     expect(approved).toMatchObject({ exit: 0, document: { ok: true, receipt: { run, status: 'complete', question: { digest }, decisions: [decision] } } });
@@ -79,7 +79,7 @@ describe('a release to production from a terminal', () => {
   });
 
   it('shows the result on a second approve, without applying again', async () => {
-    const { run, digest } = await asked();
+    const { run, digest } = await requestApproval();
     await me.run('approve', digest, '--sim');
     const world = cloud(me);
     const again = await me.json('approve', digest, '--sim');
@@ -93,7 +93,7 @@ describe('a release to production from a terminal', () => {
   });
 
   it('waits during a freeze and resumes after unfreeze', async () => {
-    const { run, digest } = await asked();
+    const { run, digest } = await requestApproval();
     const frozen = await me.json('freeze', 'production', '--until', '2h', '--reason', 'year end', '--sim');
     expect(frozen).toMatchObject({ exit: 0, document: { environment: 'production', frozen: { reason: 'year end', by: userInfo().username } } });
     const approved = await me.json('approve', digest, '--sim');
@@ -110,7 +110,7 @@ describe('a release to production from a terminal', () => {
   });
 
   it('needs no approval without changes', async () => {
-    const { digest } = await asked();
+    const { digest } = await requestApproval();
     await me.run('approve', digest, '--sim');
     expect(await me.json(...apply)).toMatchObject({
       exit: 0,
@@ -119,7 +119,7 @@ describe('a release to production from a terminal', () => {
   });
 
   it('ends without writes when rejected, and needs a retry before it can be approved', async () => {
-    const { run, digest } = await asked();
+    const { run, digest } = await requestApproval();
     const rejected = await me.json('reject', digest.slice(0, 16), '--sim');
     const receipt = { run, status: 'rejected', decisions: [{ verdict: 'reject', person: userInfo().username }] };
     expect(rejected).toMatchObject({ exit: 0, document: { ok: true, command: 'reject', receipt } });
@@ -133,7 +133,7 @@ describe('a release to production from a terminal', () => {
   });
 
   it('cannot be withdrawn without a decision, or approved after a cancel', async () => {
-    const { run, digest } = await asked();
+    const { run, digest } = await requestApproval();
     expect(await me.json('withdraw', digest, '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'NOT_FOUND' } } });
     const cancelled = await me.json('cancel', run.slice(0, 10), '--sim');
     expect(cancelled).toMatchObject({ exit: 0, document: { ok: true, command: 'cancel', receipt: { run, status: 'cancelled' } } });
@@ -143,7 +143,7 @@ describe('a release to production from a terminal', () => {
   });
 
   it('stops if live state changed after approval, shows the difference and requests a new approval (I12)', async () => {
-    const first = await asked();
+    const first = await requestApproval();
     await me.run('approve', first.digest, '--sim');
     me.plan(planOf('night'));
     const second = await ask(me);
@@ -196,7 +196,7 @@ describe('a plan with secrets', () => {
 
 describe('a plan digest', () => {
   it('needs at least 12 characters, and an unknown one lists the pending approvals', async () => {
-    const { digest } = await asked();
+    const { digest } = await requestApproval();
     expect(await me.json('approve', digest.slice(0, 11), '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'USAGE' } } });
     expect(await me.json('approve', 'not-a-digest-at-all', '--sim')).toMatchObject({ exit: 2, document: { error: { code: 'USAGE' } } });
     const unknown = await me.json('reject', '0'.repeat(12), '--sim');
@@ -207,7 +207,7 @@ describe('a plan digest', () => {
 
 describe('the text output', () => {
   it('shows the plan, digest, expiry and the approve and reject commands', async () => {
-    await asked();
+    await requestApproval();
     const { stdout } = await me.run('apply', '--sim', '--env', 'production', '--state-dir', '.lockkeeper');
     expect(stdout).toMatch(/^\+ db +neon\.branch {2}create$/m);
     const [, short, digest] = /^ {2}Plan {5}([0-9a-f]{12})\n {2}Digest {3}([0-9a-f]{64})\n {2}Expires {2}\d{4}-\d\d-\d\d \d\d:\d\d UTC$/m.exec(stdout) ?? [];

@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterEach(() => me.remove());
 
 /** A folder with the plan, whose commands run on this process's Node.js. */
-function atHome(text = plan): Caller {
+function project(text = plan): Caller {
   me = caller(cli.main);
   me.plan(text);
   return me;
@@ -35,7 +35,7 @@ function everything(folder: string): string {
 describe('a callback on localhost, from a repository without a remote', () => {
   it('is applied and shown unmasked: the emulator’s own settings are not treated as secrets', async () => {
     const url = 'http://localhost:3000/callback';
-    const { exit, stdout, document } = await atHome(`version: 1\nchanges: [{ id: callback, adapter: clerk, op: redirect_allow, url: "${url}" }]\n`).json(
+    const { exit, stdout, document } = await project(`version: 1\nchanges: [{ id: callback, adapter: clerk, op: redirect_allow, url: "${url}" }]\n`).json(
       'apply',
       '--sim',
     );
@@ -47,13 +47,13 @@ describe('a callback on localhost, from a repository without a remote', () => {
 
 describe('validate', () => {
   it('counts the lines per environment and creates no files', async () => {
-    const { exit, stdout } = await atHome().run('validate');
+    const { exit, stdout } = await project().run('validate');
     expect({ exit, stdout }).toEqual({ exit: 0, stdout: '= release.plan.yaml is valid: preview (3 lines), production (1 line).\n' });
     expect(existsSync(join(me.folder, '.lockkeeper'))).toBe(false);
   });
 
   it('prints every error with file, line, column, code and hint, and exits with 2', async () => {
-    const { exit, stdout } = await atHome(plan.replace('op: branch', 'op: brnch').replace('db.connection_string', 'dp.connection_string')).run('validate');
+    const { exit, stdout } = await project(plan.replace('op: branch', 'op: brnch').replace('db.connection_string', 'dp.connection_string')).run('validate');
     expect(exit).toBe(2);
     expect(stdout).toMatch(/^release\.plan\.yaml:8:9 OP_UNKNOWN .*`neon\.brnch`.*\n {4}\S/m);
     expect(stdout).toMatch(/^release\.plan\.yaml:14:\d+ REF_UNKNOWN /m);
@@ -61,7 +61,7 @@ describe('validate', () => {
   });
 
   it('lists every error with --json', async () => {
-    const { exit, document } = await atHome(plan.replace('op: branch', 'op: brnch')).json('validate');
+    const { exit, document } = await project(plan.replace('op: branch', 'op: brnch')).json('validate');
     expect(exit).toBe(2);
     expect(document).toMatchObject({
       ok: false,
@@ -72,7 +72,7 @@ describe('validate', () => {
   });
 
   it('reports a missing plan file', async () => {
-    const { exit, stderr } = await atHome().run('validate', '--plan', 'nothing.yaml');
+    const { exit, stderr } = await project().run('validate', '--plan', 'nothing.yaml');
     expect({ exit, stderr }).toMatchObject({ exit: 2, stderr: expect.stringMatching(/^error PLAN_MISSING Plan file nothing\.yaml was not found\.\n {4}\S/) });
   });
 });
@@ -82,14 +82,14 @@ describe('a release on the fake cloud', () => {
     const sim = await startSim();
     onTestFinished(() => sim.stop());
     const secrets = { PAYMENT_DSN: 'a-payment-dsn', NEON_API_KEY: 'a-neon-key', VERCEL_TOKEN: 'a-vercel-token', CLERK_SECRET_KEY: 'a-clerk-key' };
-    Object.assign(atHome().environment, { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk, ...secrets });
+    Object.assign(project().environment, { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk, ...secrets });
     expect(await me.json('apply', '--pr', '7')).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'partial' } } });
     sim.control.edit('vercel.finish', { sha: me.git('rev-parse', 'HEAD'), state: 'READY' });
     expect(await me.json('apply', '--pr', '7', '--wait')).toMatchObject({ exit: 0, document: { ok: true, receipt: { status: 'complete' } } });
   });
 
   it('keeps every secret out of stdout, stderr and the state folder, that of the fake cloud included', async () => {
-    atHome();
+    project();
     const canary = 'canary-dsn-9d3f7a1c5e';
     me.environment['PAYMENT_DSN'] = canary;
     me.environment['OTHER_TOKEN'] = 'canary-token-5b1d8e2f6a';
@@ -111,13 +111,13 @@ describe('a release on the fake cloud', () => {
   });
 
   it('warns that a production apply will require approval', async () => {
-    atHome();
+    project();
     expect(await me.json('plan', '--sim', '--env', 'production')).toMatchObject({ exit: 0, document: { ok: true, requiresApproval: true } });
     expect((await me.run('plan', '--sim', '--env', 'production')).stdout).toContain('Apply will plan again and request approval');
   });
 
   it('needs no git repository when branch and commit are given', async () => {
-    atHome();
+    project();
     rmSync(join(me.folder, '.git'), { recursive: true });
     expect(await me.json('plan', '--sim')).toMatchObject({ exit: 2, document: { ok: false, command: 'plan', error: { code: 'CTX_NULL' } } });
     expect(await me.json('runs', '--sim')).toMatchObject({ exit: 0, document: { ok: true, runs: [], questions: [] } });
@@ -128,7 +128,7 @@ describe('a release on the fake cloud', () => {
 
 describe('invalid arguments', () => {
   it('give USAGE, a suggestion and exit code 2, and start nothing', async () => {
-    atHome();
+    project();
     expect(await me.run('aply')).toMatchObject({
       exit: 2,
       stdout: '',
@@ -144,7 +144,7 @@ describe('invalid arguments', () => {
   });
 
   it('can be looked up in each command’s --help', async () => {
-    atHome();
+    project();
     expect(await me.run('--version')).toMatchObject({ exit: 0, stdout: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
     for (const command of ['validate', 'plan', 'apply', 'destroy', 'show', 'receipt', 'runs', 'log']) {
       expect(await me.run(command, '--help')).toMatchObject({ exit: 0, stdout: expect.stringContaining(`Usage: lockkeeper ${command}`), stderr: '' });

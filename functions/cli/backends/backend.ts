@@ -1,5 +1,5 @@
 import type { Said } from '../../../events/line-command.ts';
-import type { FreezeChange as FreezeChange } from '../../../shared/approvals/set-freeze.ts';
+import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
 import type { submitDecision } from '../../../shared/approvals/submit-decision.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
 import type { Freeze } from '../../../shared/model/approval/freeze.ts';
@@ -8,7 +8,7 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run, RunOptions } from '../../../shared/model/run/run.ts';
 import type { Repository } from '../../../shared/ports/code-host.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
-import type { ScopePlace } from '../checkout/release.ts';
+import type { LocatedScope } from '../checkout/release.ts';
 import type { Invocation, RunCommand, Selector } from '../model/input.ts';
 import type { Store } from '../model/session.ts';
 import type { RunOutcome } from '../runs/outcome.ts';
@@ -21,7 +21,7 @@ export interface Backend {
   /** Opens the state without starting or resuming any run. */
   read<T>(use: (state: State) => Promise<T>): Promise<T>;
   /** Like `read`, and resolves the selected scope. */
-  readScope<T>(selector: Selector, use: (state: State, scope: ScopePlace) => Promise<T>): Promise<T>;
+  readScope<T>(selector: Selector, use: (state: State, scope: LocatedScope) => Promise<T>): Promise<T>;
   /** Opens the state to act on existing runs as the current user. `decide` also works while GitHub is unavailable. */
   write<T>(purpose: 'operate' | 'decide', use: (writer: Writer) => Promise<T>): Promise<T>;
   /** Starts a run and waits until it pauses or finishes. */
@@ -42,7 +42,7 @@ export interface Writer extends State {
   resumeRuns(exceptDigest?: string): Promise<void>;
   /** Returns the id of the run to wait for. */
   submit(run: Run, action: RunAction): Promise<string>;
-  readonly decide: Give;
+  readonly decide: RecordDecision;
   /** Withdraws the user's decision on a plan, and waits until its run pauses. */
   withdraw(digest: string): Promise<Run>;
   setFreeze(selector: Selector & { readonly env: string }, change: FreezeChange): Promise<FreezeOutcome>;
@@ -65,7 +65,7 @@ export interface ApprovalRef {
 }
 
 /** Records a decision and wakes the run. If the user has already decided, returns that earlier decision. */
-export type Give = (store: Store, ...request: Parameters<typeof submitDecision> extends [unknown, ...infer Rest] ? Rest : never) => Promise<Decision>;
+export type RecordDecision = (store: Store, ...request: Parameters<typeof submitDecision> extends [unknown, ...infer Rest] ? Rest : never) => Promise<Decision>;
 
 export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout'> {
   readonly intent: RunCommand;

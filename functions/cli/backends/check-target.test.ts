@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type Clone, cloned } from '../checkout/clone.fixture.ts';
-import { stackExists } from '../checkout/configured-installation.ts';
+import { wrongTargetError } from '../checkout/configured-installation.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandName, CommandSpec } from '../command-table.ts';
 import { commandTable } from '../command-table.ts';
 import type { Invocation } from '../model/input.ts';
-import { judgeWhere } from './check-target.ts';
+import { checkTarget } from './check-target.ts';
 
 const policy = { 'lockkeeper.yaml': 'version: 1\nstack: Releases\n' };
 let clone: Clone;
@@ -16,7 +16,7 @@ afterEach(() => clone.remove());
 
 const invocation = (...argv: string[]): Invocation => (parseCommandLine(argv, '0') as { invocation: Invocation }).invocation;
 const where = (...argv: string[]) =>
-  judgeWhere(invocation(...argv), clone.folder, (commandTable[argv[0] as CommandName] as CommandSpec).access === 'read' ? 'read' : 'write');
+  checkTarget(invocation(...argv), clone.folder, (commandTable[argv[0] as CommandName] as CommandSpec).access === 'read' ? 'read' : 'write');
 
 describe('a repository assigned to an installation', () => {
   it.each(['plan', 'apply', 'destroy'])('refuses %s without --stack and suggests the flag', async (command) => {
@@ -60,7 +60,7 @@ describe('a repository assigned to an installation', () => {
   });
 
   it('refuses another installation', () => {
-    expect(stackExists('Releases', 'Other')).toMatchObject({ code: 'STACK_EXISTS', problem: { hint: 'Use --stack Releases.' } });
+    expect(wrongTargetError('Releases', 'Other')).toMatchObject({ code: 'STACK_EXISTS', problem: { hint: 'Use --stack Releases.' } });
   });
 });
 

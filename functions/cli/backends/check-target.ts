@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { namedStack, stackExists } from '../checkout/configured-installation.ts';
+import { configuredInstallation, wrongTargetError } from '../checkout/configured-installation.ts';
 import type { Target } from '../model/input.ts';
 
 /**
@@ -7,16 +7,16 @@ import type { Target } from '../model/input.ts';
  * @returns the installation that `--local` bypasses.
  * @throws LockkeeperError USAGE, STACK_EXISTS
  */
-export async function judgeWhere(target: Target, cwd: string, access: 'read' | 'write'): Promise<string | undefined> {
+export async function checkTarget(target: Target, cwd: string, access: 'read' | 'write'): Promise<string | undefined> {
   const { stack, local, sim } = target;
-  if (stack !== undefined) judgeFlags(target);
+  if (stack !== undefined) rejectLocalFlags(target);
   if (stack !== undefined || access === 'read' || sim) return undefined;
-  const named = await namedStack(cwd);
-  if (named !== undefined && !local) throw stackExists(named, undefined);
+  const named = await configuredInstallation(cwd);
+  if (named !== undefined && !local) throw wrongTargetError(named, undefined);
   return named;
 }
 
-function judgeFlags({ sim, local, stateDir, concurrency }: Target): void {
+function rejectLocalFlags({ sim, local, stateDir, concurrency }: Target): void {
   const [flag] = [
     ...(sim ? ['--sim'] : []),
     ...(local ? ['--local'] : []),

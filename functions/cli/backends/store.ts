@@ -5,7 +5,7 @@ import { requireVariable } from '../../runtime/variable.ts';
 import type { Store } from '../model/session.ts';
 
 /** Creates the ports for the table, bucket and queue that the controller's environment variables name. */
-export function storeOf(environment: Environment): Store {
+export function createStore(environment: Environment): Store {
   const ports = createBasePorts(environment);
   const bucket = requireVariable(environment, 'BUCKET_NAME');
   return { ...ports, objects: s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: ports.clock }) };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { createConsole } from '../output/console.ts';
-import { onBranchOfItsOwn } from './absorb-branch.ts';
+import { pushAbsorbBranch } from './absorb-branch.ts';
 import { type Clone, cloned } from './clone.fixture.ts';
 
 const quiet = { write: () => true, isTTY: false };
@@ -13,13 +13,13 @@ const clones: Clone[] = [];
 const path = process.env['PATH'];
 
 /** Installs a fake `gh` that records its arguments and runs `script`. */
-function haveGh(made: Clone, script: string): string {
+function installFakeGh(made: Clone, script: string): string {
   const bin = join(made.folder, '..', 'bin');
   mkdirSync(bin, { recursive: true });
-  const asked = join(bin, 'asked');
-  writeFileSync(join(bin, 'gh'), `#!/bin/sh\nprintf '%s\\n' "$*" >> '${asked}'\n${script}\n`, { mode: 0o755 });
+  const request = join(bin, 'asked');
+  writeFileSync(join(bin, 'gh'), `#!/bin/sh\nprintf '%s\\n' "$*" >> '${request}'\n${script}\n`, { mode: 0o755 });
   process.env['PATH'] = `${bin}:${path}`;
-  return asked;
+  return request;
 }
 
 function clone(): Clone {
@@ -27,11 +27,11 @@ function clone(): Clone {
   made.git('config', 'user.name', 'Kim');
   made.git('config', 'user.email', 'kim@acme.example');
   clones.push(made);
-  haveGh(made, 'exit 4');
+  installFakeGh(made, 'exit 4');
   return made;
 }
 const absorb = (made: Clone, text: string) =>
-  onBranchOfItsOwn({ line: 'db/1', path: 'release.plan.yaml', body: Buffer.from(text), absorbed }, { cwd: made.folder, reporter: console });
+  pushAbsorbBranch({ line: 'db/1', path: 'release.plan.yaml', body: Buffer.from(text), absorbed }, { cwd: made.folder, reporter: console });
 
 afterEach(() => {
   process.env['PATH'] = path;
@@ -72,12 +72,12 @@ test('reports git’s error if the push is refused', async () => {
 
 test('opens a pull request with `gh`, or finds the existing one', async () => {
   const made = clone();
-  const asked = haveGh(made, 'echo https://github.com/acme/storefront/pull/7');
+  const request = installFakeGh(made, 'echo https://github.com/acme/storefront/pull/7');
   expect(await absorb(made, 'parent: release\n')).toMatchObject({ url: 'https://github.com/acme/storefront/pull/7', opened: true });
-  expect(readFileSync(asked, 'utf8')).toContain(
+  expect(readFileSync(request, 'utf8')).toContain(
     'pr create --repo acme/storefront --head lockkeeper/absorb-db-1-0f5cc9 --title Absorb live changes into line db/1',
   );
-  haveGh(made, '[ "$2" = view ] && echo https://github.com/acme/storefront/pull/7');
+  installFakeGh(made, '[ "$2" = view ] && echo https://github.com/acme/storefront/pull/7');
   expect(await absorb(made, 'parent: hotfix\n')).toMatchObject({ url: 'https://github.com/acme/storefront/pull/7', opened: true });
 });
 
@@ -103,10 +103,7 @@ test.each([
       made.git('commit', '--quiet', '--amend', '--no-edit', '--all');
     },
   ],
-  [
-    'its commit with another message',
-    (made: Clone) => made.git('commit', '--quiet', '--amend', '--message', 'Absorb live changes, as agreed with Robin'),
-  ],
+  ['its commit with another message', (made: Clone) => made.git('commit', '--quiet', '--amend', '--message', 'Absorb live changes, as agreed with Robin')],
   ['absorb’s commit somewhere else', (made: Clone) => made.git('rebase', '--quiet', 'elsewhere')],
 ])('does not overwrite a branch with %s from a reviewer', async (_, review) => {
   const made = clone();

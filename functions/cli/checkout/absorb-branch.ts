@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { AbsorbedValue } from '../../../shared/plan/absorb/absorbable.ts';
-import type { Surroundings } from '../model/context.ts';
+import type { Context } from '../model/context.ts';
 import { git, gitWith } from './git.ts';
 import { openPullRequest } from './open-pull-request.ts';
 import { pathInRepository } from './pushed.ts';
-import { type Remote, remoteOf, remoteTip } from './remote.ts';
+import { findRemote, type Remote, remoteTip } from './remote.ts';
 
-export interface ToCommit {
+export interface PlanFileChange {
   readonly line: string;
   /** Relative to the working directory. */
   readonly path: string;
@@ -27,8 +27,8 @@ export interface PushedBranch {
   readonly opened: boolean;
 }
 
-const titleOf = ({ line }: ToCommit): string => `Absorb live changes into line ${line}`;
-const bodyOf = ({ absorbed }: ToCommit): string => absorbed.map(({ label, path }) => `- ${path} of ${label}`).join('\n');
+const titleOf = ({ line }: PlanFileChange): string => `Absorb live changes into line ${line}`;
+const bodyOf = ({ absorbed }: PlanFileChange): string => absorbed.map(({ label, path }) => `- ${path} of ${label}`).join('\n');
 
 /** Each line has one branch. An id with unsafe characters gets a hash suffix to stay unique. */
 function branchOf(line: string): string {
@@ -42,70 +42,70 @@ function branchOf(line: string): string {
  * commit.
  * @throws LockkeeperError GIT_FAILED, CODE_HOST, CTX_NULL, USAGE
  */
-export async function onBranchOfItsOwn(change: ToCommit, { cwd, reporter }: Pick<Surroundings, 'cwd' | 'reporter'>): Promise<PushedBranch> {
-  const remote = await remoteOf(cwd);
+export async function pushAbsorbBranch(change: PlanFileChange, { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>): Promise<PushedBranch> {
+  const remote = await findRemote(cwd);
   const branch = branchOf(change.line);
   reporter.progress.show(`Pushing ${branch}`);
   const before = await remoteTip(remote, branch);
-  if (before !== undefined) await judgeBranch(remote, branch, before);
-  const commit = await commitOf(remote, pathInRepository(remote.root, cwd, change.path), change);
+  if (before !== undefined) await assertBranchUnedited(remote, branch, before);
+  const commit = await createCommit(remote, pathInRepository(remote.root, cwd, change.path), change);
   const lease = `--force-with-lease=refs/heads/${branch}:${before ?? ''}`;
-  await said(git(remote.root, 'push', '--quiet', lease, remote.remote, `${commit}:refs/heads/${branch}`));
+  await stdoutOf(git(remote.root, 'push', '--quiet', lease, remote.remote, `${commit}:refs/heads/${branch}`));
   const { owner, name } = remote;
   const opened = await openPullRequest({ owner, name, branch, title: titleOf(change), body: bodyOf(change) });
   reporter.progress.clear();
   return { branch, remote: remote.remote, url: opened ?? `https://github.com/${owner}/${name}/pull/new/${branch}`, opened: opened !== undefined };
 }
 
-async function judgeBranch({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
-  await said(git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, `refs/heads/${branch}`));
-  const [tree = '', parents = '', message = ''] = (await said(git(root, 'log', '-1', '--format=%T%x00%P%x00%B', tip))).split('\0');
-  if (isOurs(tree, parents, message)) return;
-  throw notOurs(remote, branch);
+async function assertBranchUnedited({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
+  await stdoutOf(git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, `refs/heads/${branch}`));
+  const [tree = '', parents = '', message = ''] = (await stdoutOf(git(root, 'log', '-1', '--format=%T%x00%P%x00%B', tip))).split('\0');
+  if (isAbsorbCommit(tree, parents, message)) return;
+  throw branchEditedError(remote, branch);
 }
 
 /** Amending, rebasing, merging or copying the message all invalidate the checksum. */
-function isOurs(tree: string, parents: string, message: string): boolean {
-  const [words = '', sealed] = message.trim().split(`\n\n${trailer}: `);
-  return sealed === sealOf(tree, parents, words);
+function isAbsorbCommit(tree: string, parents: string, message: string): boolean {
+  const [text = '', recorded] = message.trim().split(`\n\n${trailer}: `);
+  return recorded === checksum(tree, parents, text);
 }
 
 /** This commit trailer holds a checksum of the tree, parent and message. */
 const trailer = 'Lockkeeper-Absorbed';
-const sealOf = (tree: string, parent: string, words: string): string =>
+const checksum = (tree: string, parent: string, text: string): string =>
   createHash('sha256')
-    .update(JSON.stringify([tree, parent, words]))
+    .update(JSON.stringify([tree, parent, text]))
     .digest('hex');
 
-function notOurs(remote: string, branch: string): LockkeeperError {
+function branchEditedError(remote: string, branch: string): LockkeeperError {
   const message = `Refusing to overwrite branch ${branch} on ${remote}: it has a commit that absorb did not create.`;
   return new LockkeeperError({ code: 'USAGE', message, hint: 'Merge or close its pull request, delete the branch, and run the command again.' });
 }
 
-async function commitOf({ root }: Remote, path: string, change: ToCommit): Promise<string> {
+async function createCommit({ root }: Remote, path: string, change: PlanFileChange): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-'));
   try {
     const file = join(folder, 'plan');
     writeFileSync(file, change.body);
     const inIndex = gitWith({ GIT_INDEX_FILE: join(folder, 'index') });
-    await said(inIndex(root, 'read-tree', 'HEAD'));
-    const blob = await said(git(root, 'hash-object', '-w', '--no-filters', file));
-    await said(inIndex(root, 'update-index', '--add', '--cacheinfo', `100644,${blob},${path}`));
-    const tree = await said(inIndex(root, 'write-tree'));
-    const parent = await said(git(root, 'rev-parse', '--verify', 'HEAD^{commit}'));
-    const words = `${titleOf(change)}\n\n${bodyOf(change)}`;
-    return await said(git(root, 'commit-tree', tree, '-p', parent, '-m', `${words}\n\n${trailer}: ${sealOf(tree, parent, words)}`));
+    await stdoutOf(inIndex(root, 'read-tree', 'HEAD'));
+    const blob = await stdoutOf(git(root, 'hash-object', '-w', '--no-filters', file));
+    await stdoutOf(inIndex(root, 'update-index', '--add', '--cacheinfo', `100644,${blob},${path}`));
+    const tree = await stdoutOf(inIndex(root, 'write-tree'));
+    const parent = await stdoutOf(git(root, 'rev-parse', '--verify', 'HEAD^{commit}'));
+    const text = `${titleOf(change)}\n\n${bodyOf(change)}`;
+    return await stdoutOf(git(root, 'commit-tree', tree, '-p', parent, '-m', `${text}\n\n${trailer}: ${checksum(tree, parent, text)}`));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function said(answer: ReturnType<typeof git>): Promise<string> {
-  const given = await answer;
-  if (given.ok) return given.text.trim();
+async function stdoutOf(pending: ReturnType<typeof git>): Promise<string> {
+  const result = await pending;
+  if (result.ok) return result.text.trim();
   throw new LockkeeperError({
     code: 'GIT_FAILED',
-    message: `git failed: ${given.said}`,
+    message: `git failed: ${result.stderr}`,
     hint: 'No resources were changed. Fix the git error and run the command again.',
   });
 }

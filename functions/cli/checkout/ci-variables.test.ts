@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { ciFacts, numberIn } from './ci-variables.ts';
+import { ciFacts, parsePullRequestNumber } from './ci-variables.ts';
 
 const folders: string[] = [];
 afterEach(() => {
@@ -70,5 +70,5 @@ it.each([
   ['', undefined],
   [undefined, undefined],
 ])('parses %j as pull request %j', (text, number) => {
-  expect(numberIn(text)).toBe(number);
+  expect(parsePullRequestNumber(text)).toBe(number);
 });

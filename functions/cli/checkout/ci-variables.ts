@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { type Facts, said } from './facts.ts';
-import { normalised, pullRequestIn } from './ref-forms.ts';
+import { type Facts, withoutEmpty } from './facts.ts';
+import { normalizeFacts, parsePullRequest } from './ref-forms.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -20,8 +20,8 @@ export function ciFacts(environment: Environment): Facts {
 function githubFacts(environment: Environment): Facts {
   const event = githubEvent(environment['GITHUB_EVENT_PATH']);
   const fromRef = /^refs\/pull\/(\d+)\//.exec(environment['GITHUB_REF'] ?? '')?.[1];
-  const number = event.pull_request?.number ?? event.number ?? numberIn(fromRef);
-  return said({
+  const number = event.pull_request?.number ?? event.number ?? parsePullRequestNumber(fromRef);
+  return withoutEmpty({
     branch: environment['GITHUB_HEAD_REF'] || event.pull_request?.head?.ref || environment['GITHUB_REF_NAME'],
     sha: event.pull_request?.head?.sha ?? environment['GITHUB_SHA'],
     pullRequest: number ?? null,
@@ -30,27 +30,27 @@ function githubFacts(environment: Environment): Facts {
 }
 
 function gitlabFacts(environment: Environment): Facts {
-  return said({
+  return withoutEmpty({
     branch: environment['CI_MERGE_REQUEST_SOURCE_BRANCH_NAME'] || environment['CI_COMMIT_REF_NAME'],
     sha: environment['CI_MERGE_REQUEST_SOURCE_BRANCH_SHA'] || environment['CI_COMMIT_SHA'],
-    pullRequest: numberIn(environment['CI_MERGE_REQUEST_IID']) ?? null,
+    pullRequest: parsePullRequestNumber(environment['CI_MERGE_REQUEST_IID']) ?? null,
     defaultBranch: environment['CI_DEFAULT_BRANCH'],
   });
 }
 
 function circleFacts(environment: Environment): Facts {
-  return said({
+  return withoutEmpty({
     branch: environment['CIRCLE_BRANCH'],
     sha: environment['CIRCLE_SHA1'],
-    pullRequest: numberIn(/\/(\d+)\/?$/.exec(environment['CIRCLE_PULL_REQUEST'] ?? '')?.[1]) ?? null,
+    pullRequest: parsePullRequestNumber(/\/(\d+)\/?$/.exec(environment['CIRCLE_PULL_REQUEST'] ?? '')?.[1]) ?? null,
   });
 }
 
 function bitbucketFacts(environment: Environment): Facts {
-  return said({
+  return withoutEmpty({
     branch: environment['BITBUCKET_BRANCH'],
     sha: environment['BITBUCKET_COMMIT'],
-    pullRequest: numberIn(environment['BITBUCKET_PR_ID']) ?? null,
+    pullRequest: parsePullRequestNumber(environment['BITBUCKET_PR_ID']) ?? null,
   });
 }
 
@@ -69,7 +69,7 @@ const otherHosts: Readonly<Record<string, Readonly<Record<'branch' | 'pullReques
 export function detachedCiFacts(environment: Environment): Facts {
   const [, host] = Object.entries(otherHosts).find(([name]) => environment[name]) ?? [];
   const first = (names: readonly string[]): string => names.map((name) => environment[name]).find(Boolean) ?? '';
-  return host ? normalised(said({ branch: first(host.branch), pullRequest: pullRequestIn(first(host.pullRequest)) })) : {};
+  return host ? normalizeFacts(withoutEmpty({ branch: first(host.branch), pullRequest: parsePullRequest(first(host.pullRequest)) })) : {};
 }
 
 /** Whether this is a CI job. Not every host sets `CI`. */
@@ -94,4 +94,5 @@ function githubEvent(path: string | undefined): GithubEvent {
   }
 }
 
-export const numberIn = (text: string | undefined): number | undefined => (text !== undefined && /^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined);
+export const parsePullRequestNumber = (text: string | undefined): number | undefined =>
+  text !== undefined && /^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined;

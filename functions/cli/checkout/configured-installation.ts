@@ -9,10 +9,10 @@ import { git } from './git.ts';
  * Returns the `stack` set in lockkeeper.yaml in the working tree, at HEAD, or on the last fetched default branch. Any of them counts, because
  * two ledgers must never manage the same resources.
  */
-export async function namedStack(folder: string): Promise<string | undefined> {
+export async function configuredInstallation(folder: string): Promise<string | undefined> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   const top = root.ok ? root.text.trim() : folder;
-  const texts = [inWorkingTree(top), await at(top, 'HEAD'), await at(top, 'refs/remotes/origin/HEAD')];
+  const texts = [inWorkingTree(top), await inCommit(top, 'HEAD'), await inCommit(top, 'refs/remotes/origin/HEAD')];
   return texts.flatMap((text) => (text === undefined ? [] : [stackIn(text)])).find((stack) => stack !== undefined);
 }
 
@@ -24,7 +24,7 @@ function inWorkingTree(root: string): string | undefined {
   }
 }
 
-async function at(root: string, commit: string): Promise<string | undefined> {
+async function inCommit(root: string, commit: string): Promise<string | undefined> {
   const shown = await git(root, 'show', `${commit}:${policyPath}`);
   return shown.ok ? shown.text : undefined;
 }
@@ -35,12 +35,12 @@ function stackIn(text: string): string | undefined {
   return policy ? policy.stack : /^stack:\s*["']?([A-Za-z][A-Za-z0-9-]*)/m.exec(text)?.[1];
 }
 
-export function stackExists(named: string, wanted: string | undefined): LockkeeperError {
+export function wrongTargetError(configured: string, wanted: string | undefined): LockkeeperError {
   if (wanted !== undefined) {
-    const message = `lockkeeper.yaml assigns this repository to installation ${named}, not ${wanted}.`;
-    return new LockkeeperError({ code: 'STACK_EXISTS', message, hint: `Use --stack ${named}.`, details: { stack: named } });
+    const message = `lockkeeper.yaml assigns this repository to installation ${configured}, not ${wanted}.`;
+    return new LockkeeperError({ code: 'STACK_EXISTS', message, hint: `Use --stack ${configured}.`, details: { stack: configured } });
   }
-  const message = `lockkeeper.yaml assigns this repository to installation ${named}.`;
-  const hint = `Add \`--stack ${named}\`. To run on this machine anyway, add \`--local\`; the receipt records the bypass.`;
-  return new LockkeeperError({ code: 'STACK_EXISTS', message, hint, details: { stack: named } });
+  const message = `lockkeeper.yaml assigns this repository to installation ${configured}.`;
+  const hint = `Add \`--stack ${configured}\`. To run on this machine anyway, add \`--local\`; the receipt records the bypass.`;
+  return new LockkeeperError({ code: 'STACK_EXISTS', message, hint, details: { stack: configured } });
 }

@@ -8,10 +8,10 @@ export interface Facts {
 }
 
 /** For each field, the first source with a value wins. */
-export function firstOf(...sources: readonly Facts[]): Facts {
-  return Object.assign({}, ...[...sources].reverse().map(said)) as Facts;
+export function mergeFacts(...sources: readonly Facts[]): Facts {
+  return Object.assign({}, ...[...sources].reverse().map(withoutEmpty)) as Facts;
 }
 
 /** An empty environment variable counts as unset. */
-export const said = (facts: { readonly [K in keyof Facts]: Facts[K] | undefined }): Facts =>
+export const withoutEmpty = (facts: { readonly [K in keyof Facts]: Facts[K] | undefined }): Facts =>
   Object.fromEntries(Object.entries(facts).filter(([, value]) => value !== undefined && value !== ''));

@@ -18,6 +18,6 @@ export async function fetchMissing({ folder, repository: { defaultBranch }, sha 
     const limit = shallow.ok && shallow.text.trim() === 'true' ? [`--depth=${depth}`] : [];
     const fetched = await git(folder, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules', ...limit, 'origin', refspec);
     const what = refspec === sha ? `commit ${sha.slice(0, 7)}` : defaultBranch;
-    note(fetched.ok ? `Fetched ${what} from origin: it was not in this checkout.` : `Could not fetch ${what} from origin: ${fetched.said}`);
+    note(fetched.ok ? `Fetched ${what} from origin: it was not in this checkout.` : `Could not fetch ${what} from origin: ${fetched.stderr}`);
   }
 }

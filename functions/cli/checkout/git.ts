@@ -5,26 +5,26 @@ import { withoutCredentials } from '../../../shared/redact/credentials.ts';
 const run = promisify(execFile);
 
 /** Credentials that git may need for its credential helpers, SSH or a proxy. */
-const remotes = /^(GH_TOKEN|GITHUB_TOKEN|GIT_\w+|SSH_\w+|(https?|all)_proxy)$/i;
+const keptCredentials = /^(GH_TOKEN|GITHUB_TOKEN|GIT_\w+|SSH_\w+|(https?|all)_proxy)$/i;
 
 /** Sized for reading whole files and for slow remotes. */
 const settings = { timeout: 60_000, encoding: 'utf8', maxBuffer: 8 * 1024 * 1024 } as const;
 
 /** `status` is null if git is missing or was killed. `stderr` holds only the first line. */
-export type GitAnswer = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly status: number | null; readonly said: string };
+export type GitResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly status: number | null; readonly stderr: string };
 
 /** Runs git in a folder, with password prompts disabled. */
-export const git = (folder: string, ...args: string[]): Promise<GitAnswer> => gitWith({})(folder, ...args);
+export const git = (folder: string, ...args: string[]): Promise<GitResult> => gitWith({})(folder, ...args);
 
 /** Like `git`, with extra environment variables. */
 export const gitWith =
   (variables: Readonly<Record<`GIT_${string}`, string>>) =>
-  async (folder: string, ...args: string[]): Promise<GitAnswer> => {
+  async (folder: string, ...args: string[]): Promise<GitResult> => {
     try {
-      const env = { ...withoutCredentials(process.env, remotes), GIT_TERMINAL_PROMPT: '0', ...variables };
+      const env = { ...withoutCredentials(process.env, keptCredentials), GIT_TERMINAL_PROMPT: '0', ...variables };
       return { ok: true, text: (await run('git', ['-C', folder, ...args], { ...settings, env })).stdout };
     } catch (error) {
       const { code, stderr, message } = error as Error & { code?: unknown; stderr?: string };
-      return { ok: false, status: typeof code === 'number' ? code : null, said: (stderr || message).trim().split('\n')[0] ?? '' };
+      return { ok: false, status: typeof code === 'number' ? code : null, stderr: (stderr || message).trim().split('\n')[0] ?? '' };
     }
   };

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { withoutCredentials } from '../../../shared/redact/credentials.ts';
-import { type Facts, said } from './facts.ts';
+import { type Facts, withoutEmpty } from './facts.ts';
 
 const run = promisify(execFile);
 
@@ -31,7 +31,7 @@ export async function localGit(folder: string): Promise<LocalGit | undefined> {
     defaultBranchOf(folder),
     remoteOf(folder),
   ]);
-  return { root, facts: said({ branch, sha, defaultBranch }), ...(remote === undefined ? {} : { remote }) };
+  return { root, facts: withoutEmpty({ branch, sha, defaultBranch }), ...(remote === undefined ? {} : { remote }) };
 }
 
 /** Expands an abbreviated SHA. Returns undefined for an unknown commit. */

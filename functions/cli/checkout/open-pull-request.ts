@@ -5,9 +5,9 @@ import { withoutCredentials } from '../../../shared/redact/credentials.ts';
 const run = promisify(execFile);
 
 /** Credentials that `gh` may need. */
-const ofGitHub = /^(GH_TOKEN|GITHUB_TOKEN|GH_\w+|(https?|all)_proxy)$/i;
+const keptCredentials = /^(GH_TOKEN|GITHUB_TOKEN|GH_\w+|(https?|all)_proxy)$/i;
 
-export interface Proposal {
+export interface NewPullRequest {
   readonly owner: string;
   readonly name: string;
   readonly branch: string;
@@ -20,15 +20,15 @@ export interface Proposal {
  * that the self-approval rule applies.
  * @returns its URL, or undefined if `gh` is missing, logged out or fails.
  */
-export async function openPullRequest({ owner, name, branch, title, body }: Proposal): Promise<string | undefined> {
+export async function openPullRequest({ owner, name, branch, title, body }: NewPullRequest): Promise<string | undefined> {
   const repository = ['--repo', `${owner}/${name}`];
-  const made = await gh('pr', 'create', ...repository, '--head', branch, '--title', title, '--body', body);
-  return made ?? gh('pr', 'view', branch, ...repository, '--json', 'url', '--jq', '.url');
+  const created = await gh('pr', 'create', ...repository, '--head', branch, '--title', title, '--body', body);
+  return created ?? gh('pr', 'view', branch, ...repository, '--json', 'url', '--jq', '.url');
 }
 
 async function gh(...args: string[]): Promise<string | undefined> {
   try {
-    const env = { ...withoutCredentials(process.env, ofGitHub), GH_PROMPT_DISABLED: '1' };
+    const env = { ...withoutCredentials(process.env, keptCredentials), GH_PROMPT_DISABLED: '1' };
     const { stdout } = await run('gh', args, { timeout: 60_000, encoding: 'utf8', env });
     return /https:\/\/\S+\/pull\/\d+/.exec(stdout)?.[0];
   } catch {

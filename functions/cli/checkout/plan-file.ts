@@ -22,7 +22,7 @@ export function readPlanBytes(folder: string, path: string): Buffer {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT')
       throw new LockkeeperError({ code: 'PLAN_MISSING', message: `Plan file ${path} was not found.`, ...similarFile(resolve(folder, path)) });
-    throw new LockkeeperError({ code: 'PLAN_PARSE', message: `${path} cannot be read: ${(error as Error).message}`, hint: unreadable(error) });
+    throw new LockkeeperError({ code: 'PLAN_PARSE', message: `${path} cannot be read: ${(error as Error).message}`, hint: readErrorHint(error) });
   }
 }
 
@@ -34,7 +34,7 @@ function similarFile(path: string): { hint?: string } {
   return found === undefined ? {} : { hint: `Found ${found}: rename it to ${wanted}, or name it with --plan.` };
 }
 
-function unreadable(error: unknown): string {
+function readErrorHint(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') return 'Check that you have permission to read the file.';
   return code === 'EISDIR' ? 'This is a folder. Pass a file to --plan.' : 'Pass another file to --plan.';
@@ -49,10 +49,10 @@ export function readPlanFile(folder: string, path: string): PlanFile {
   return { path, bytes, plan: plan as Plan, warnings };
 }
 
-export const linesOf = ({ plan }: PlanFile, context: ReleaseContext): readonly ActiveLine[] => activateLines(plan, context, registry);
+export const activeLines = ({ plan }: PlanFile, context: ReleaseContext): readonly ActiveLine[] => activateLines(plan, context, registry);
 
 /** Returns the environments that the plan file declares. Ignores a missing or invalid file, because callers can work without one. */
-export function declaredIn(cwd: string, path: string): { declared?: readonly string[] } {
+export function declaredEnvironments(cwd: string, path: string): { declared?: readonly string[] } {
   try {
     return { declared: readPlanFile(cwd, path).plan.environments };
   } catch {

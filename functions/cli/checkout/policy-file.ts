@@ -6,17 +6,17 @@ import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy-
 import { type PolicyParseResult, readPolicy } from '../../../shared/policy/read.ts';
 
 /** Parses lockkeeper.yaml in the working tree, if there is one. Runs use the copy on the default branch instead. Never throws. */
-export function policyFileIn(folder: string): PolicyParseResult | undefined {
+export function readPolicyFile(folder: string): PolicyParseResult | undefined {
   const file = contentsOf(folder, policyPath);
   if (file instanceof Uint8Array) return readPolicy(file, policyPath, { adapters: registry.adapters(), types });
-  if (file !== undefined) return mistake(`${policyPath} cannot be read: ${file.message}`);
+  if (file !== undefined) return invalid(`${policyPath} cannot be read: ${file.message}`);
   if (contentsOf(folder, misspelledPolicyPath) === undefined) return undefined;
-  return mistake(`${misspelledPolicyPath} is ignored: rename it to ${policyPath}`);
+  return invalid(`${misspelledPolicyPath} is ignored: rename it to ${policyPath}`);
 }
 
 const types = registry.adapters().flatMap((adapter) => registry.ops(adapter).map((op) => `${adapter}.${op}`));
 
-const mistake = (message: string): { problems: Problem[]; warnings: Problem[] } => ({ problems: [{ code: 'POLICY_INVALID', message }], warnings: [] });
+const invalid = (message: string): { problems: Problem[]; warnings: Problem[] } => ({ problems: [{ code: 'POLICY_INVALID', message }], warnings: [] });
 
 /** Returns undefined if the file does not exist. */
 function contentsOf(folder: string, path: string): Uint8Array | Error | undefined {

@@ -3,10 +3,10 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import type { Invocation } from '../model/input.ts';
 
-const usual = { plan: 'release.plan.yaml', stateDir: '.lockkeeper' } as const;
+const defaults = { plan: 'release.plan.yaml', stateDir: '.lockkeeper' } as const;
 
 /** The project folder, and the invocation with its paths adjusted to that folder. */
-export interface AtHome<I> {
+export interface ProjectInvocation<I> {
   readonly cwd: string;
   readonly invocation: I;
 }
@@ -15,31 +15,35 @@ export interface AtHome<I> {
  * Searches upward for the project folder: the nearest with a plan file, else the nearest with state, else the repository root. Explicit paths
  * stay relative to `startFolder`. Outside a repository, and for `init` without a plan file, `startFolder` is the project folder.
  */
-export function atHome<I extends Pick<Invocation, 'plan' | 'stateDir' | 'command' | 'output' | 'ingest' | 'beside'>>(typed: string, invocation: I): AtHome<I> {
-  const folders = upToTop(typed);
-  const having = (...names: string[]): string | undefined => folders.find((folder) => names.some((name) => existsSync(join(folder, name))));
+export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'stateDir' | 'command' | 'output' | 'ingest' | 'beside'>>(
+  startFolder: string,
+  invocation: I,
+): ProjectInvocation<I> {
+  const folders = foldersUpToRoot(startFolder);
+  const nearestWith = (...names: string[]): string | undefined => folders.find((folder) => names.some((name) => existsSync(join(folder, name))));
   const top = invocation.command === 'init' ? undefined : folders.at(-1);
-  const cwd = having(...planSpellings(usual.plan)) ?? (invocation.command === 'init' ? undefined : having(usual.stateDir)) ?? top ?? typed;
+  const cwd =
+    nearestWith(...planSpellings(defaults.plan)) ?? (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ?? top ?? startFolder;
   const spelled = (path: string): string => planSpellings(path).find((one) => existsSync(resolve(cwd, one))) ?? path;
-  if (cwd === typed) return { cwd, invocation: { ...invocation, plan: spelled(invocation.plan) } };
-  const plan = invocation.plan === usual.plan ? invocation.plan : relative(cwd, resolve(typed, invocation.plan));
-  const stateDir = invocation.stateDir === usual.stateDir ? invocation.stateDir : resolve(typed, invocation.stateDir);
-  return { cwd, invocation: { ...invocation, plan: spelled(plan), stateDir, ...filesOf(invocation, typed) } };
+  if (cwd === startFolder) return { cwd, invocation: { ...invocation, plan: spelled(invocation.plan) } };
+  const plan = invocation.plan === defaults.plan ? invocation.plan : relative(cwd, resolve(startFolder, invocation.plan));
+  const stateDir = invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
+  return { cwd, invocation: { ...invocation, plan: spelled(plan), stateDir, ...resolveFiles(invocation, startFolder) } };
 }
 
 /** Makes file arguments absolute, except `-` for stdin. */
-function filesOf(named: Pick<Invocation, 'output' | 'ingest' | 'beside'>, typed: string): Pick<Invocation, 'output' | 'ingest' | 'beside'> {
+function resolveFiles(named: Pick<Invocation, 'output' | 'ingest' | 'beside'>, startFolder: string): Pick<Invocation, 'output' | 'ingest' | 'beside'> {
   const { output, ingest, beside } = named;
-  const from = (path: string): string => (path === '-' ? path : resolve(typed, path));
+  const from = (path: string): string => (path === '-' ? path : resolve(startFolder, path));
   return {
-    ...(output === undefined ? {} : { output: resolve(typed, output) }),
+    ...(output === undefined ? {} : { output: resolve(startFolder, output) }),
     ...(ingest === undefined ? {} : { ingest: from(ingest) }),
     ...(beside === undefined ? {} : { beside: from(beside) }),
   };
 }
 
 /** Outside a repository, returns only `folder`. */
-function upToTop(folder: string): string[] {
+function foldersUpToRoot(folder: string): string[] {
   const folders = [folder];
   for (let at = folder; !existsSync(join(at, '.git')); ) {
     const above = dirname(at);

@@ -11,7 +11,7 @@ export function pathInRepository(root: string, cwd: string, plan: string): strin
   throw new LockkeeperError({ code: 'USAGE', message: `${plan} is outside the repository.`, hint: 'Pass a file inside the repository to --plan.' });
 }
 
-export interface Wanted {
+export interface RunSource {
   readonly commit: string;
   readonly branch: string;
   readonly path: string;
@@ -23,9 +23,9 @@ export interface Wanted {
  * Checks that the plan file is committed and the commit is pushed. This only gives an early error: the controller checks with GitHub.
  * @throws LockkeeperError COMMIT_NOT_PUSHED, CODE_HOST
  */
-export async function judgePushed(remote: Remote, { commit, branch, path, pullRequest }: Wanted): Promise<void> {
+export async function assertPushed(remote: Remote, { commit, branch, path, pullRequest }: RunSource): Promise<void> {
   const head = await git(remote.root, 'rev-parse', '--verify', '--quiet', 'HEAD');
-  if (head.ok && head.text.trim() === commit) await judgeClean(remote.root, path);
+  if (head.ok && head.text.trim() === commit) await assertCommitted(remote.root, path);
   if (pullRequest !== undefined) return;
   const tip = await remoteTip(remote, branch);
   if (tip === commit) return;
@@ -38,7 +38,7 @@ export async function judgePushed(remote: Remote, { commit, branch, path, pullRe
   }
 }
 
-async function judgeClean(root: string, path: string): Promise<void> {
+async function assertCommitted(root: string, path: string): Promise<void> {
   const status = await git(root, 'status', '--porcelain', '--', path);
   if (!status.ok || status.text.trim() === '') return;
   throw notPushed(`${path} has uncommitted changes. An installation runs only pushed commits.`, 'Commit and push them, or name a pushed commit with --sha.');

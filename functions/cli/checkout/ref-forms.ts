@@ -1,21 +1,21 @@
 /** Branches and pull requests in the forms that CI hosts give them. */
-import { type Facts, said } from './facts.ts';
+import { type Facts, withoutEmpty } from './facts.ts';
 
 const pullRequestForm =
   /^(?:[#!]|pr[-/]|refs\/(?:pull|merge-requests)\/|https?:\/\/\S+\/(?:pull|merge_requests|pull-requests)\/)?([1-9]\d{0,8})(?:\/(?:merge|head|files)?)?$/i;
 
 /** Parses `42`, `#42`, `PR-42`, `refs/pull/42/merge` or a pull request URL. Returns null for "no pull request" and undefined for invalid text. */
-export function pullRequestIn(text: string): number | null | undefined {
+export function parsePullRequest(text: string): number | null | undefined {
   if (/^(false|null)?$/i.test(text.trim())) return null;
   const number = pullRequestForm.exec(text.trim())?.[1];
   return number === undefined ? undefined : Number(number);
 }
 
 /** The facts without surrounding white space, and with a full ref reduced to the branch or pull request that it names. */
-export function normalised(facts: Facts): Facts {
+export function normalizeFacts(facts: Facts): Facts {
   const ref = facts.branch?.trim();
-  const number = ref?.startsWith('refs/') ? pullRequestIn(ref) : undefined;
-  return said({
+  const number = ref?.startsWith('refs/') ? parsePullRequest(ref) : undefined;
+  return withoutEmpty({
     ...facts,
     environment: facts.environment?.trim(),
     sha: facts.sha?.trim(),

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Invocation } from '../model/input.ts';
-import { placeOf, releaseOf } from './release.ts';
+import { resolveRelease, resolveScope } from './release.ts';
 
 const invocation: Invocation = { command: 'apply', plan: 'p', json: false, stateDir: '.lockkeeper', sim: false, local: false, reconcile: false };
 const sha = 'a'.repeat(40);
@@ -25,7 +25,7 @@ function repository(branch = 'feat/x'): string {
 }
 
 const release = (flags: Partial<Invocation> = {}, environment: Record<string, string> = {}, from = folder) =>
-  releaseOf({ ...invocation, ...flags }, environment, from);
+  resolveRelease({ ...invocation, ...flags }, environment, from);
 
 describe('resolveRelease', () => {
   it('reads the branch and commit from git, and defaults to preview', async () => {
@@ -105,7 +105,7 @@ describe('resolveRelease', () => {
 });
 
 it('resolves a scope without a commit', async () => {
-  expect(await placeOf({ ...invocation, pr: 4 }, {}, folder)).toMatchObject({ scope: 'pr-4', environment: 'preview' });
+  expect(await resolveScope({ ...invocation, pr: 4 }, {}, folder)).toMatchObject({ scope: 'pr-4', environment: 'preview' });
 });
 
 describe('context values as CI hosts give them', () => {

@@ -5,20 +5,20 @@ import type { Repository } from '../../../shared/ports/code-host.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import type { Selector } from '../model/input.ts';
 import { ciFacts, detachedCiFacts } from './ci-variables.ts';
-import { type Facts, firstOf, said } from './facts.ts';
+import { type Facts, mergeFacts, withoutEmpty } from './facts.ts';
 import { fullSha, type LocalGit, localGit } from './local-git.ts';
-import { normalised, pullRequestIn } from './ref-forms.ts';
+import { normalizeFacts, parsePullRequest } from './ref-forms.ts';
 import { localRepository } from './repository.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-export interface Home {
+export interface Checkout {
   readonly repository: Repository;
   /** The repository's root folder. */
   readonly folder: string;
 }
 
-export interface Place extends Home {
+export interface ResolvedScope extends Checkout {
   readonly environment: string;
   readonly scope: string;
   readonly branch?: string;
@@ -27,15 +27,15 @@ export interface Place extends Home {
 }
 
 /** A scope with the branch and commit that a run needs. */
-export type Release = Place & Omit<ReleaseContext, 'pullRequest'>;
+export type Release = ResolvedScope & Omit<ReleaseContext, 'pullRequest'>;
 
 /** Takes each field from the flags, then `LOCKKEEPER_CTX_*`, then CI variables, then git. @throws LockkeeperError CTX_NULL without a branch or pull request. */
-export async function placeOf(selector: Selector, environment: Environment, folder: string): Promise<Place> {
+export async function resolveScope(selector: Selector, environment: Environment, folder: string): Promise<ResolvedScope> {
   const git = await localGit(folder);
   const { env, branch, sha, pr } = selector;
-  const given = [said({ environment: env, branch, sha, pullRequest: pr }), ownFacts(environment)].map(normalised);
-  const known = firstOf(...given, ciFacts(environment), git?.facts ?? {});
-  const facts = known.branch === undefined ? firstOf(known, detachedCiFacts(environment)) : known;
+  const given = [withoutEmpty({ environment: env, branch, sha, pullRequest: pr }), overrideFacts(environment)].map(normalizeFacts);
+  const known = mergeFacts(...given, ciFacts(environment), git?.facts ?? {});
+  const facts = known.branch === undefined ? mergeFacts(known, detachedCiFacts(environment)) : known;
   if (facts.branch === undefined && typeof facts.pullRequest !== 'number')
     throw missing(
       'Cannot determine the scope: no branch or pull request was found.',
@@ -43,7 +43,7 @@ export async function placeOf(selector: Selector, environment: Environment, fold
     );
   const scope = scopeName({ pullRequest: facts.pullRequest ?? undefined, branch: facts.branch ?? '', defaultBranch: facts.defaultBranch ?? 'main' });
   return {
-    ...homeOf(git, folder, facts),
+    ...toCheckout(git, folder, facts),
     environment: facts.environment ?? 'preview',
     scope,
     ...(facts.branch === undefined ? {} : { branch: facts.branch }),
@@ -53,49 +53,49 @@ export async function placeOf(selector: Selector, environment: Environment, fold
 }
 
 /** A folder outside git counts as a repository of its own. */
-export async function repositoryOf(folder: string): Promise<Home> {
+export async function resolveCheckout(folder: string): Promise<Checkout> {
   const git = await localGit(folder);
-  return homeOf(git, folder, git?.facts ?? {});
+  return toCheckout(git, folder, git?.facts ?? {});
 }
 
-function homeOf(git: LocalGit | undefined, folder: string, { defaultBranch }: Facts): Home {
+function toCheckout(git: LocalGit | undefined, folder: string, { defaultBranch }: Facts): Checkout {
   const root = git?.root ?? folder;
   const remote = git?.remote === undefined ? {} : { remote: git.remote };
   return { repository: localRepository({ root, ...remote, ...(defaultBranch === undefined ? {} : { defaultBranch }) }), folder: root };
 }
 
 /** Like `resolveScope`, but requires a branch and a commit. @throws LockkeeperError CTX_NULL; USAGE for an unknown commit. */
-export async function releaseOf(selector: Selector, environment: Environment, folder: string): Promise<Release> {
-  const place = await placeOf(selector, environment, folder);
+export async function resolveRelease(selector: Selector, environment: Environment, folder: string): Promise<Release> {
+  const resolved = await resolveScope(selector, environment, folder);
   const git = await localGit(folder);
   const ref = selector.branch ?? environment['LOCKKEEPER_CTX_BRANCH'];
-  if (place.branch === undefined && ref && pullRequestIn(ref)) {
-    throw missing(`${ref.trim()} names a pull request, but not its source branch.`, `Pass --pr ${pullRequestIn(ref)} --branch <source branch>.`);
+  if (resolved.branch === undefined && ref && parsePullRequest(ref)) {
+    throw missing(`${ref.trim()} names a pull request, but not its source branch.`, `Pass --pr ${parsePullRequest(ref)} --branch <source branch>.`);
   }
-  if (place.branch === undefined) throw missing('Cannot determine the branch.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
-  if (place.sha === undefined) throw missing('Cannot determine the commit.', git ? 'Commit first, or pass --sha.' : outside('--sha'));
-  return { ...place, branch: place.branch, sha: await wholeCommit(place.folder, place.sha) };
+  if (resolved.branch === undefined) throw missing('Cannot determine the branch.', git ? 'Check out a branch, or pass --branch.' : outside('--branch'));
+  if (resolved.sha === undefined) throw missing('Cannot determine the commit.', git ? 'Commit first, or pass --sha.' : outside('--sha'));
+  return { ...resolved, branch: resolved.branch, sha: await expandSha(resolved.folder, resolved.sha) };
 }
 
 /** The values available to ops and to `${ctx.…}`. */
-export const contextOf = ({ environment, scope, branch, sha, pullRequest }: Release): ReleaseContext => ({ environment, scope, branch, sha, pullRequest });
+export const releaseContext = ({ environment, scope, branch, sha, pullRequest }: Release): ReleaseContext => ({ environment, scope, branch, sha, pullRequest });
 
 /** An empty `LOCKKEEPER_CTX_PR` means that there is no pull request. */
-function ownFacts(environment: Environment): Facts {
+function overrideFacts(environment: Environment): Facts {
   const pr = environment['LOCKKEEPER_CTX_PR'];
-  if (pr && pullRequestIn(pr) === undefined) {
+  if (pr && parsePullRequest(pr) === undefined) {
     throw new LockkeeperError({ code: 'CTX_NULL', message: 'LOCKKEEPER_CTX_PR is not a pull request number.', hint: 'Set it to a number, or leave it empty.' });
   }
-  return said({
+  return withoutEmpty({
     environment: environment['LOCKKEEPER_CTX_ENV'],
     branch: environment['LOCKKEEPER_CTX_BRANCH'],
     sha: environment['LOCKKEEPER_CTX_SHA'],
-    pullRequest: pr === undefined ? undefined : pullRequestIn(pr),
+    pullRequest: pr === undefined ? undefined : parsePullRequest(pr),
   });
 }
 
 /** Deployments are looked up by the full SHA. */
-async function wholeCommit(folder: string, sha: string): Promise<string> {
+async function expandSha(folder: string, sha: string): Promise<string> {
   if (/^[0-9a-f]{40}([0-9a-f]{24})?$/i.test(sha)) return sha.toLowerCase();
   const whole = sha.startsWith('-') ? undefined : await fullSha(folder, sha);
   if (whole !== undefined) return whole;
@@ -110,7 +110,7 @@ const missing = (message: string, hint: string): LockkeeperError => new Lockkeep
 
 const outside = (flags: string): string => `Run it inside a git repository, or pass ${flags}.`;
 
-export interface ScopePlace extends Place {
+export interface LocatedScope extends ResolvedScope {
   /** Name of the plan. */
   readonly plan: string;
   /** The scope's table key. `path` is its prefix in the bucket. */
@@ -119,7 +119,7 @@ export interface ScopePlace extends Place {
 }
 
 /** Adds the table key and the bucket path of a plan's scope. */
-export function locateScope(place: Place, plan: string): ScopePlace {
-  const address = { repository: place.repository.id, plan, environment: place.environment, scope: place.scope };
-  return { ...place, plan, key: scopeKey(address), path: scopePath(address) };
+export function locateScope(resolved: ResolvedScope, plan: string): LocatedScope {
+  const address = { repository: resolved.repository.id, plan, environment: resolved.environment, scope: resolved.scope };
+  return { ...resolved, plan, key: scopeKey(address), path: scopePath(address) };
 }

@@ -16,7 +16,7 @@ export interface Remote {
 }
 
 /** Reads the owner and name from the URL of `origin`, or of the only remote. @throws LockkeeperError CTX_NULL */
-export async function remoteOf(folder: string): Promise<Remote> {
+export async function findRemote(folder: string): Promise<Remote> {
   const root = await git(folder, 'rev-parse', '--show-toplevel');
   const remotes = await git(folder, 'remote');
   const names = remotes.ok ? remotes.text.split('\n').filter((line) => line !== '') : [];
@@ -31,16 +31,16 @@ export async function remoteOf(folder: string): Promise<Remote> {
 }
 
 /** Fetches the policy from the remote's default branch, because the local copy may be old or edited. @throws LockkeeperError CODE_HOST, POLICY_INVALID */
-export async function remotePolicy({ root, remote }: Remote): Promise<Policy> {
+export async function fetchPolicy({ root, remote }: Remote): Promise<Policy> {
   const head = await git(root, 'ls-remote', remote, 'HEAD');
   const fetched = head.ok ? await git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, 'HEAD') : head;
   const tip = head.ok ? head.text.split(/\s/)[0] : undefined;
-  if (!fetched.ok || !tip) throw unanswered(remote, fetched.ok ? 'it has no default branch' : fetched.said);
+  if (!fetched.ok || !tip) throw unreachableError(remote, fetched.ok ? 'it has no default branch' : fetched.stderr);
   return policyFrom(await fileAt(root, tip, policyPath));
 }
 
 /** Reads the policy of the last fetched default branch, offline. Returns undefined if that branch is unknown. */
-export async function fetchedPolicy({ root, remote }: Remote): Promise<Policy | undefined> {
+export async function lastFetchedPolicy({ root, remote }: Remote): Promise<Policy | undefined> {
   const tip = await git(root, 'rev-parse', '--verify', '--quiet', `refs/remotes/${remote}/HEAD`);
   return tip.ok ? policyFrom(await fileAt(root, tip.text.trim(), policyPath)) : undefined;
 }
@@ -48,7 +48,7 @@ export async function fetchedPolicy({ root, remote }: Remote): Promise<Policy | 
 /** Returns undefined if the remote has no such branch. @throws LockkeeperError CODE_HOST */
 export async function remoteTip({ root, remote }: Remote, branch: string): Promise<string | undefined> {
   const listed = await git(root, 'ls-remote', remote, `refs/heads/${branch}`);
-  if (!listed.ok) throw unanswered(remote, listed.said);
+  if (!listed.ok) throw unreachableError(remote, listed.stderr);
   return listed.text.split(/\s/)[0] || undefined;
 }
 
@@ -57,5 +57,5 @@ export async function fileAt(root: string, commit: string, path: string): Promis
   return shown.ok ? shown.text : undefined;
 }
 
-const unanswered = (remote: string, said: string): LockkeeperError =>
-  new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read from git remote ${remote}: ${said}`, hint: 'Check that `git fetch` works here.' });
+const unreachableError = (remote: string, reason: string): LockkeeperError =>
+  new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read from git remote ${remote}: ${reason}`, hint: 'Check that `git fetch` works here.' });

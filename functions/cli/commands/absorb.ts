@@ -9,11 +9,11 @@ import { readPlan } from '../../../shared/plan/read.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { assertLineExists } from '../../../shared/store/overrides/line-command.ts';
-import { onBranchOfItsOwn } from '../checkout/absorb-branch.ts';
+import { pushAbsorbBranch } from '../checkout/absorb-branch.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import type { Input, Invocation } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
-import { type Typed, withFlags } from '../output/next-command.ts';
+import type { CommandResult } from '../model/result.ts';
+import { type HintFlags, withFlags } from '../output/next-command.ts';
 import type { CommandContext } from './command.ts';
 import { runCommand } from './run.ts';
 
@@ -22,17 +22,17 @@ import { runCommand } from './run.ts';
  * instead.
  * @throws LockkeeperError USAGE, NOTHING_TO_ABSORB, CANNOT_ABSORB; errors from planning.
  */
-export async function absorbCommand(invocation: Input<'line'>, surroundings: CommandContext): Promise<Answer> {
-  const { line, plan } = invocation;
-  const planned = await runCommand('plan')(invocation, surroundings);
-  const { body, absorbed, left } = absorbInto(readPlanBytes(surroundings.cwd, plan), plan, line, planned);
-  if (invocation.stack === undefined) {
-    writeFileSync(resolve(surroundings.cwd, plan), body);
-    return absorbAnswer(invocation, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
+export async function absorbCommand(input: Input<'line'>, context: CommandContext): Promise<CommandResult> {
+  const { line, plan } = input;
+  const planned = await runCommand('plan')(input, context);
+  const { body, absorbed, left } = absorbInto(readPlanBytes(context.cwd, plan), plan, line, planned);
+  if (input.stack === undefined) {
+    writeFileSync(resolve(context.cwd, plan), body);
+    return absorbResult(input, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
   }
-  const pushed = await onBranchOfItsOwn({ line, path: plan, body, absorbed }, surroundings);
-  return absorbAnswer(
-    invocation,
+  const pushed = await pushAbsorbBranch({ line, path: plan, body, absorbed }, context);
+  return absorbResult(
+    input,
     { absorbed, left },
     `Pushed branch ${pushed.branch} to ${pushed.remote}. ${pushed.opened ? 'Review the' : 'Open a'} pull request: ${pushed.url}`,
     pushed,
@@ -40,7 +40,12 @@ export async function absorbCommand(invocation: Input<'line'>, surroundings: Com
 }
 
 /** Returns the plan file with the live values that a plan run found for one line. */
-export function absorbInto(before: Buffer, path: string, line: string, { document }: Pick<Answer, 'document'>): AbsorbSelection & { readonly body: Buffer } {
+export function absorbInto(
+  before: Buffer,
+  path: string,
+  line: string,
+  { document }: Pick<CommandResult, 'document'>,
+): AbsorbSelection & { readonly body: Buffer } {
   const lines = (document['lines'] ?? []) as readonly LineReport[];
   assertLineExists(
     line,
@@ -55,12 +60,12 @@ export function absorbInto(before: Buffer, path: string, line: string, { documen
     );
   const { absorbed, left } = selectAbsorbable(line, found, (document['drift'] ?? []) as readonly DriftItem[]);
   const body = absorbIntoPlanFile(before, line, absorbed);
-  judgePlan(line, body, path);
+  assertValidPlan(line, body, path);
   return { body, absorbed, left };
 }
 
 /** A live value may be invalid in a plan file, for example if it looks like a secret. */
-function judgePlan(line: string, bytes: Buffer, path: string): void {
+function assertValidPlan(line: string, bytes: Buffer, path: string): void {
   const [problem] = readPlan(bytes, path, registry).problems;
   if (problem)
     throw cannotAbsorb(
@@ -70,23 +75,25 @@ function judgePlan(line: string, bytes: Buffer, path: string): void {
     );
 }
 
-export function absorbAnswer(
-  { line = '', plan, ...typed }: Pick<Invocation, 'line' | 'plan'> & Typed,
+export function absorbResult(
+  { line = '', plan, ...flags }: Pick<Invocation, 'line' | 'plan'> & HintFlags,
   { absorbed, left }: AbsorbSelection,
   next: string,
   pushed: { readonly branch?: string; readonly url?: string } = {},
-): Answer {
+): CommandResult {
   const { branch, url } = pushed;
-  const asTyped = (hint: string) => withFlags(hint, { ...typed, plan });
-  const stays = left.map((one) => ({ ...one, hint: asTyped(one.hint) }));
+  const addFlags = (hint: string) => withFlags(hint, { ...flags, plan });
+  const skipped = left.map((one) => ({ ...one, hint: addFlags(one.hint) }));
   return {
     exit: 0,
-    document: { line, plan, absorbed, ...(stays.length === 0 ? {} : { left: stays }), ...(branch === undefined ? {} : { branch, url }) },
+    document: { line, plan, absorbed, ...(skipped.length === 0 ? {} : { left: skipped }), ...(branch === undefined ? {} : { branch, url }) },
     text: ({ paint, columns }) =>
       wrapLines(
         [
-          ...absorbed.map(({ label, path: at, from, to }) => `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(said(from))} → ${plain(said(to))}`),
-          ...stays.map(({ why, hint }) => `${paint('open', '?')} Skipped: ${plain(why)}. ${plain(hint)}`),
+          ...absorbed.map(
+            ({ label, path: at, from, to }) => `${paint('done', '~')} ${plain(label)}: ${plain(at)} ${plain(formatValue(from))} → ${plain(formatValue(to))}`,
+          ),
+          ...skipped.map(({ why, hint }) => `${paint('open', '?')} Skipped: ${plain(why)}. ${plain(hint)}`),
           plain(next),
           '',
         ].join('\n'),
@@ -95,4 +102,4 @@ export function absorbAnswer(
   };
 }
 
-const said = (value: AbsorbedValue['to']): string => JSON.stringify(value);
+const formatValue = (value: AbsorbedValue['to']): string => JSON.stringify(value);

@@ -4,7 +4,7 @@ import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
 import type { Store } from '../model/session.ts';
-import { answered } from './decide.ts';
+import { recordOrFindDecision } from './decide.ts';
 
 const kim = { name: 'kim', through: 'machine' as const };
 
@@ -32,7 +32,7 @@ it('does not report an old rejection for a plan that was later approved and appl
   const prefix = (applied.question as NonNullable<Run['question']>).digest.slice(0, 12);
   const notes: string[] = [];
   const say = (verdict: 'approve' | 'reject') =>
-    answered(bench.world() as unknown as Store, repository.id, prefix, { verdict, person: kim }, (text) => notes.push(text));
+    recordOrFindDecision(bench.world() as unknown as Store, repository.id, prefix, { verdict, person: kim }, (text) => notes.push(text));
   await expect(say('reject')).rejects.toMatchObject({
     problem: {
       code: 'QUESTION_UNKNOWN',

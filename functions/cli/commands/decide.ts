@@ -5,14 +5,14 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { nextStepHint } from '../../../shared/store/approvals/closed-request.ts';
 import { findPendingApproval, findPreviousDecision, type PreviousDecision } from '../../../shared/store/approvals/find-request.ts';
-import type { Give } from '../backends/backend.ts';
+import type { RecordDecision } from '../backends/backend.ts';
 import type { Input, VerdictCommand } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { asSuccess } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import type { Typed } from '../output/next-command.ts';
-import { runAnswer } from '../output/run-result.ts';
-import { reportOfRun } from '../runs/run-report.ts';
+import type { HintFlags } from '../output/next-command.ts';
+import { runResult } from '../output/run-result.ts';
+import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
 type Verdict = Decision['verdict'];
@@ -23,7 +23,7 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
     backend.write('decide', async (writer) => {
       // A user who approved this plan may now be rejecting it, so its run must not resume yet.
       await writer.resumeRuns(input.digest);
-      const { run, q, digest } = await answered(
+      const { run, q, digest } = await recordOrFindDecision(
         writer.store,
         writer.repository.id,
         input.digest,
@@ -32,7 +32,7 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
         writer.decide,
       );
       const decided = await writer.waitForDecision({ run: run.id, q, digest });
-      return answerOfVerdict(verdict, await reportOfRun(writer.store, decided), input);
+      return decisionResult(verdict, await loadRunReport(writer.store, decided), input);
     });
 }
 
@@ -41,38 +41,38 @@ export function decideCommand(verdict: VerdictCommand): CommandHandler<Input<'di
  * that request.
  * @throws LockkeeperError USAGE, QUESTION_UNKNOWN; ALREADY_DECIDED if the user made the opposite decision.
  */
-export async function answered(
+export async function recordOrFindDecision(
   store: Store,
   repository: string,
-  wanted: string,
-  answer: Pick<Decision, 'verdict' | 'person'>,
+  digestPrefix: string,
+  decision: Pick<Decision, 'verdict' | 'person'>,
   note: (text: string) => void,
-  give: Give = submitDecision,
+  record: RecordDecision = submitDecision,
 ) {
   try {
-    const open = await findPendingApproval(store, repository, wanted);
-    const stands = await give(store, open.run, open, answer);
-    if (stands.verdict !== answer.verdict) throw alreadyDecided(stands, open.run);
+    const open = await findPendingApproval(store, repository, digestPrefix);
+    const recorded = await record(store, open.run, open, decision);
+    if (recorded.verdict !== decision.verdict) throw alreadyDecided(recorded, open.run);
     return open;
   } catch (error) {
     const unknown = error instanceof LockkeeperError && error.code === 'QUESTION_UNKNOWN';
-    const before = unknown ? await findPreviousDecision(store, repository, wanted, answer) : undefined;
+    const before = unknown ? await findPreviousDecision(store, repository, digestPrefix, decision) : undefined;
     if (!before) throw error;
-    if (before.decision.verdict !== answer.verdict) throw answeredOtherwise(before);
-    note(`You already ${verdictPastTense[answer.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`);
+    if (before.decision.verdict !== decision.verdict) throw conflictingDecisionError(before);
+    note(`You already ${verdictPastTense[decision.verdict]} plan ${before.digest.slice(0, 12)} at ${formatUtc(before.decision.at)}. Showing the result.`);
     return before;
   }
 }
 
-function answeredOtherwise({ run, digest, decision }: PreviousDecision): LockkeeperError {
-  const is = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is in progress (${run.phase})`;
-  const message = `Plan ${digest.slice(0, 12)} is no longer awaiting approval: you ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${is}.`;
+function conflictingDecisionError({ run, digest, decision }: PreviousDecision): LockkeeperError {
+  const state = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is in progress (${run.phase})`;
+  const message = `Plan ${digest.slice(0, 12)} is no longer awaiting approval: you ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${state}.`;
   const hint = nextStepHint(run);
   return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(hint === undefined ? {} : { hint }) });
 }
 
 /** `reject` succeeds if the run ended as rejected. */
-export function answerOfVerdict(verdict: Verdict, report: RunReport, typed: Typed): Answer {
-  const answer = runAnswer(report, typed);
-  return verdict === 'reject' && report.status === 'rejected' ? asSuccess(answer) : answer;
+export function decisionResult(verdict: Verdict, report: RunReport, flags: HintFlags): CommandResult {
+  const decision = runResult(report, flags);
+  return verdict === 'reject' && report.status === 'rejected' ? asSuccess(decision) : decision;
 }

@@ -1,16 +1,16 @@
 import { fileURLToPath } from 'node:url';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { codeHash } from '../../../shared/platform/aws/code-hash.ts';
-import { throughAws } from '../backends/remote/aws-problem.ts';
+import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { awsProbes } from '../doctor/aws-probes.ts';
-import { examine } from '../doctor/examine.ts';
-import { reportOfFindings } from '../doctor/report.ts';
-import type { Surroundings } from '../model/context.ts';
+import { doctorResult } from '../doctor/report.ts';
+import { runChecks } from '../doctor/run-checks.ts';
+import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 
 /** Hashes the Lambda bundles that belong to this CLI, in the package or in the checkout's dist/. */
-function ownCode(): string | undefined {
+function localCodeHash(): string | undefined {
   const places = ['../functions', '../../../dist/functions'].map((place) => fileURLToPath(new URL(place, import.meta.url)));
   return places.map(codeHash).find((hash) => hash !== undefined);
 }
@@ -18,12 +18,14 @@ function ownCode(): string | undefined {
 /** Checks an installation with the caller's credentials. Changes nothing. */
 export async function doctor(
   { stack }: Pick<Invocation, 'stack'>,
-  { environment, redactor, version }: Pick<Surroundings, 'environment' | 'redactor' | 'version'>,
-): Promise<Answer> {
+  { environment, redactor, version }: Pick<Context, 'environment' | 'redactor' | 'version'>,
+): Promise<CommandResult> {
   if (!stack) throw new LockkeeperError({ code: 'USAGE', message: 'doctor checks a deployed installation. Run `lockkeeper doctor --stack <name>`.' });
   const probes = awsProbes(environment, redactor);
   try {
-    return await throughAws(async () => reportOfFindings(stack, await examine(probes, { stack, version, code: ownCode(), now: Date.now() }, redactor.mask)));
+    return await withAwsErrors(async () =>
+      doctorResult(stack, await runChecks(probes, { stack, version, code: localCodeHash(), now: Date.now() }, redactor.mask)),
+    );
   } finally {
     probes.close();
   }

@@ -8,7 +8,7 @@ import { foldDriftLines } from '../../../shared/drift/format/fold-stream.ts';
 import type { ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { decodeDriftLines } from '../../../shared/drift/format/stream.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
-import { atHome } from '../checkout/project-folder.ts';
+import { resolveProjectFolder } from '../checkout/project-folder.ts';
 import { parseCommandLine } from '../command-line.ts';
 import { createConsole } from '../output/console.ts';
 import { printDiagnostics } from '../output/print-result.ts';
@@ -30,22 +30,22 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const ingest = (...argv: string[]) => ingestWith({}, ...argv);
 
 async function ingestWith(environment: Readonly<Record<string, string>>, ...argv: string[]) {
-  const said = { out: '', err: '' };
+  const output = { out: '', err: '' };
   const redactor = createRedactor();
   const write = (name: 'out' | 'err') => (text: string) => {
-    said[name] += text;
+    output[name] += text;
   };
   const way = (name: 'out' | 'err') => ({ write: write(name), isTTY: false, columns: 100 });
   const console = createConsole({ stdout: way('out'), stderr: way('err'), redactor, colour: false });
   const parsed = parseCommandLine(['drift', 'ingest', ...argv], '1.2.3');
   if (!('invocation' in parsed)) throw new Error('it was not parsed');
-  const { invocation, cwd } = atHome(folder, parsed.invocation);
-  const surroundings = { redactor, reporter: console, version: '1.2.3', cwd, environment, signal: new AbortController().signal, log: () => undefined };
-  const answer = await ingestCommand(invocation, { ...surroundings, stdin: () => Readable.from(slowly()) });
-  printDiagnostics(console, answer);
-  const printed = answer.text(console.screen);
+  const { invocation, cwd } = resolveProjectFolder(folder, parsed.invocation);
+  const context = { redactor, reporter: console, version: '1.2.3', cwd, environment, signal: new AbortController().signal, log: () => undefined };
+  const result = await ingestCommand(invocation, { ...context, stdin: () => Readable.from(slowly()) });
+  printDiagnostics(console, result);
+  const printed = result.text(console.screen);
   console.end();
-  return { exit: answer.exit, problem: answer.problem?.code, printed, complained: said.err };
+  return { exit: result.exit, problem: result.problem?.code, printed, stderr: output.err };
 }
 
 /** Delivers stdin in two chunks. */
@@ -57,20 +57,20 @@ async function* slowly() {
 }
 
 const at = (name: string) => join(folder, name);
-const documentOf = async (answer: ReturnType<typeof ingest>) => parseDriftDocument((await answer).printed) as ReadDocument;
+const documentOf = async (result: ReturnType<typeof ingest>) => parseDriftDocument((await result).printed) as ReadDocument;
 
 describe('drift ingest', () => {
   it('prints a drift document, and the detected format on stderr (R3.13, R3.32)', async () => {
-    const answer = await ingest(at('plan.json'), '--member', 'network');
-    expect(answer).toMatchObject({ exit: 0, problem: undefined, complained: expect.stringContaining('format: a Terraform or OpenTofu plan') });
-    expect(parseDriftDocument(answer.printed)).toMatchObject({
+    const result = await ingest(at('plan.json'), '--member', 'network');
+    expect(result).toMatchObject({ exit: 0, problem: undefined, stderr: expect.stringContaining('format: a Terraform or OpenTofu plan') });
+    expect(parseDriftDocument(result.printed)).toMatchObject({
       contract: 1,
       member: 'network',
       lockkeeper: '1.2.3',
       input: 'a Terraform or OpenTofu plan',
       counts: { drifted: 3, missing: 3, 'in-sync': 2 },
     });
-    expect(answer.printed + answer.complained).not.toContain('CANARY');
+    expect(result.printed + result.stderr).not.toContain('CANARY');
   });
 
   it('places records under a root named after the member (R3.17)', async () => {
@@ -80,16 +80,16 @@ describe('drift ingest', () => {
 
   it('exits with 1 and DRIFT_FOUND under --fail-on-drift, with the same output', async () => {
     const failed = await ingest(at('plan.json'), '--member', 'network', '--fail-on-drift');
-    expect(failed).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND', complained: expect.stringContaining('3 drifted, 3 missing') });
+    expect(failed).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND', stderr: expect.stringContaining('3 drifted, 3 missing') });
     expect(failed.printed).toBe((await ingest(at('plan.json'), '--member', 'network')).printed);
     expect(await ingest(at('state.json'), '--member', 'network', '--fail-on-drift')).toMatchObject({ exit: 0, problem: undefined });
   });
 
   it('reports an incomplete read in the document and on stderr', async () => {
-    const answer = await ingest(at('refresh.json'), '--member', 'web');
-    expect(answer.complained).toContain('counts more changes than the document shows');
-    expect(answer.complained).toContain('3 records could not be observed');
-    expect(parseDriftDocument(answer.printed)).toMatchObject({ notes: [expect.stringContaining('counts more changes')] });
+    const result = await ingest(at('refresh.json'), '--member', 'web');
+    expect(result.stderr).toContain('counts more changes than the document identifies');
+    expect(result.stderr).toContain('3 records could not be observed');
+    expect(parseDriftDocument(result.printed)).toMatchObject({ notes: [expect.stringContaining('counts more changes')] });
   });
 
   it('supports --stream, --text and -o', async () => {
@@ -109,15 +109,15 @@ describe('drift ingest', () => {
   });
 
   it('warns when --show or --env has no effect', async () => {
-    const { complained } = await ingest(at('state.json'), '--member', 'network', '--env', 'nope', '--show', 'no_such#x', '--show', 'terraform_data#content');
-    expect(complained).toContain('--show `no_such#x` has no effect');
-    expect(complained).toContain('lockkeeper.yaml has no environment `nope`');
-    expect(complained).not.toContain('terraform_data#content` has no effect');
+    const { stderr } = await ingest(at('state.json'), '--member', 'network', '--env', 'nope', '--show', 'no_such#x', '--show', 'terraform_data#content');
+    expect(stderr).toContain('--show `no_such#x` has no effect');
+    expect(stderr).toContain('lockkeeper.yaml has no environment `nope`');
+    expect(stderr).not.toContain('terraform_data#content` has no effect');
   });
 
   it('names the right input when given another document of the same tool', async () => {
-    const { complained } = await ingest(at('preview.json'), '--member', 'web');
-    expect(complained).toContain('pulumi refresh --preview-only --json');
+    const { stderr } = await ingest(at('preview.json'), '--member', 'web');
+    expect(stderr).toContain('pulumi refresh --preview-only --json');
   });
 
   it('uses the file’s modification time if the input has no timestamp', async () => {
@@ -140,9 +140,9 @@ describe('fingerprints of hidden values', () => {
     expect(again).toEqual(one);
     const all = (found: typeof one) => new Set(found?.flatMap(({ key, before, after }) => [key, before, after]));
     expect([...all(one)].filter((mac) => mac !== undefined && all(other).has(mac))).toEqual([]);
-    const { printed, complained } = await ingestWith(environment, at('plan.json'), '--member', 'network');
-    expect(printed + complained).not.toContain('CANARY');
-    expect(complained).toBe('Detected input format: a Terraform or OpenTofu plan.\n');
+    const { printed, stderr } = await ingestWith(environment, at('plan.json'), '--member', 'network');
+    expect(printed + stderr).not.toContain('CANARY');
+    expect(stderr).toBe('Detected input format: a Terraform or OpenTofu plan.\n');
   });
 
   it('differ under another key', async () => {
@@ -153,8 +153,8 @@ describe('fingerprints of hidden values', () => {
 
   it('are omitted without a key, with a hint on stderr', async () => {
     expect(await fingerprintsOf('network', {})).toEqual([]);
-    expect((await ingest(at('plan.json'), '--member', 'network')).complained).toContain('set LOCKKEEPER_FINGERPRINT_KEY');
-    expect((await ingest(at('state.json'), '--member', 'network')).complained).not.toContain('LOCKKEEPER_FINGERPRINT_KEY');
+    expect((await ingest(at('plan.json'), '--member', 'network')).stderr).toContain('Set LOCKKEEPER_FINGERPRINT_KEY');
+    expect((await ingest(at('state.json'), '--member', 'network')).stderr).not.toContain('LOCKKEEPER_FINGERPRINT_KEY');
   });
 
   it('reject a short key', async () => {
@@ -192,20 +192,20 @@ describe('attribute values', () => {
 describe('unreadable input', () => {
   it('gives an error document without records, and exit code 1 (R3.28)', async () => {
     writeFileSync(at('cut.json'), readFileSync(at('plan.json')).subarray(0, 5000));
-    const answer = await ingest(at('cut.json'), '--member', 'network');
-    expect(answer).toMatchObject({ exit: 1, problem: 'DRIFT_INPUT_INVALID' });
-    expect(parseDriftDocument(answer.printed)).toMatchObject({
+    const result = await ingest(at('cut.json'), '--member', 'network');
+    expect(result).toMatchObject({ exit: 1, problem: 'DRIFT_INPUT_INVALID' });
+    expect(parseDriftDocument(result.printed)).toMatchObject({
       records: [],
       error: { code: 'command-failed', message: expect.stringMatching(/^DRIFT_INPUT_INVALID: .* on line 1, column 5001\.$/) },
     });
-    expect(answer.printed + answer.complained).not.toContain('CANARY');
+    expect(result.printed + result.stderr).not.toContain('CANARY');
   });
 
   it('prints only to stderr with --stream (R3.29)', async () => {
     expect(await ingest(at('cut.json'), '--member', 'network', '--stream')).toMatchObject({
       exit: 1,
       printed: '',
-      complained: expect.stringContaining('column 5001'),
+      stderr: expect.stringContaining('column 5001'),
     });
   });
 
@@ -247,7 +247,7 @@ describe('drift ingest arguments', () => {
   it('resolve files from the starting folder', () => {
     mkdirSync(join(folder, 'repo', '.git'), { recursive: true });
     mkdirSync(join(folder, 'repo', 'web'));
-    const { cwd, invocation } = atHome(join(folder, 'repo', 'web'), {
+    const { cwd, invocation } = resolveProjectFolder(join(folder, 'repo', 'web'), {
       command: 'drift',
       plan: 'release.plan.yaml',
       stateDir: '.lockkeeper',

@@ -10,7 +10,7 @@ import type { DriftFields } from '../../../shared/drift/format/record.ts';
 import { decodeDriftLines } from '../../../shared/drift/format/stream.ts';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { parseCommandLine } from '../command-line.ts';
-import { driftAnswer } from '../drift/result.ts';
+import { driftResult } from '../drift/result.ts';
 import { execute } from '../execute.ts';
 import { createConsole } from '../output/console.ts';
 import { printDiagnostics, printResult } from '../output/print-result.ts';
@@ -22,19 +22,19 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** A context that captures its output. */
-function around(isTTY = false) {
-  const said = { out: '', err: '', both: '' };
+function captureContext(isTTY = false) {
+  const output = { out: '', err: '', both: '' };
   const redactor = createRedactor();
   const write = (name: 'out' | 'err') => (text: string) => {
-    said[name] += text;
-    said.both += text;
+    output[name] += text;
+    output.both += text;
   };
   const way = (name: 'out' | 'err') => ({ write: write(name), isTTY, columns: 100 });
   const console = createConsole({ stdout: way('out'), stderr: way('err'), redactor, colour: false });
-  return { said, redactor, console, cwd: folder, environment: {}, signal: new AbortController().signal, log: () => undefined };
+  return { said: output, redactor, console, cwd: folder, environment: {}, signal: new AbortController().signal, log: () => undefined };
 }
 
-function asked(...argv: string[]) {
+function parse(...argv: string[]) {
   const parsed = parseCommandLine(['drift', ...argv], '1.2.3');
   if (!('invocation' in parsed)) throw new Error('it was not parsed');
   return parsed.invocation;
@@ -49,32 +49,32 @@ const document = readDocument({ member: 'main', lockkeeper: '1.2.3' }, [
 const clean = readDocument({ member: 'main', lockkeeper: '1.2.3' }, [record('web')]);
 
 /** Prints a drift document and returns the output. */
-function answered(argv: readonly string[], isTTY = false, given = document) {
-  const surroundings = around(isTTY);
-  const answer = driftAnswer({ document: given, read: 'live-read' }, asked(...argv), surroundings);
-  printResult(surroundings.console, asked(...argv), answer);
-  surroundings.console.end();
-  return { exit: answer.exit, problem: answer.problem?.code, printed: surroundings.said.out, complained: surroundings.said.err, said: surroundings.said.both };
+function print(argv: readonly string[], isTTY = false, given = document) {
+  const context = captureContext(isTTY);
+  const result = driftResult({ document: given, read: 'live-read' }, parse(...argv), context);
+  printResult(context.console, parse(...argv), result);
+  context.console.end();
+  return { exit: result.exit, problem: result.problem?.code, printed: context.said.out, stderr: context.said.err, said: context.said.both };
 }
 
 describe('a successful read', () => {
   it('prints a drift document and exits with 0, even with drift (R3.13, R3.27, R3.32)', () => {
     for (const given of [document, clean]) {
-      const { exit, printed, complained } = answered([], false, given);
-      expect({ exit, complained }).toEqual({ exit: 0, complained: '' });
+      const { exit, printed, stderr } = print([], false, given);
+      expect({ exit, stderr }).toEqual({ exit: 0, stderr: '' });
       expect(parseDriftDocument(printed)).toEqual(given);
     }
-    expect(JSON.parse(answered([]).printed)).toMatchObject({ contract: 1, lockkeeper: '1.2.3', member: 'main', drift: 'v1' });
+    expect(JSON.parse(print([]).printed)).toMatchObject({ contract: 1, lockkeeper: '1.2.3', member: 'main', drift: 'v1' });
   });
 
   it('exits with 1 and DRIFT_FOUND under --fail-on-drift, with the same output', () => {
-    expect(answered(['--fail-on-drift'])).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND', complained: expect.stringContaining('1 drifted') });
-    expect(answered(['--fail-on-drift']).printed).toBe(answered([]).printed);
-    expect(answered(['--fail-on-drift'], false, clean)).toMatchObject({ exit: 0, problem: undefined });
+    expect(print(['--fail-on-drift'])).toMatchObject({ exit: 1, problem: 'DRIFT_FOUND', stderr: expect.stringContaining('1 drifted') });
+    expect(print(['--fail-on-drift']).printed).toBe(print([]).printed);
+    expect(print(['--fail-on-drift'], false, clean)).toMatchObject({ exit: 0, problem: undefined });
   });
 
   it.each(['missing', 'unclaimed'] as const)('counts %s as drift, but not pending, undeclared or not observed', (status) => {
-    const of = (...records: ReturnType<typeof record>[]) => answered(['--fail-on-drift'], false, readDocument({ member: 'main' }, records)).exit;
+    const of = (...records: ReturnType<typeof record>[]) => print(['--fail-on-drift'], false, readDocument({ member: 'main' }, records)).exit;
     expect(of(record('a', { status }))).toBe(1);
     const unobserved = { reason: 'read-failed' } as const;
     expect(of(record('a', { status: 'pending' }), record('b', { status: 'undeclared' }), record('c', { status: 'not-observed', unobserved }))).toBe(0);
@@ -82,27 +82,27 @@ describe('a successful read', () => {
 
   it('reports unobserved records on stderr', () => {
     const given = readDocument({ member: 'main' }, [record('c', { status: 'not-observed', unobserved: { reason: 'read-failed' } })]);
-    expect(answered([], false, given).complained).toContain('1 record could not be observed');
+    expect(print([], false, given).stderr).toContain('1 record could not be observed');
   });
 
   it('prints a list on a terminal or with --text, and JSON in a pipe', () => {
-    const list = answered(['--fail-on-drift'], true).printed;
+    const list = print(['--fail-on-drift'], true).printed;
     expect(list).toContain('Plan main: 1 in sync, 1 drifted');
     expect(list.indexOf('~ db ')).toBeLessThan(list.indexOf('= web'));
-    expect(answered(['--text', '--fail-on-drift']).printed).toBe(list);
+    expect(print(['--text', '--fail-on-drift']).printed).toBe(list);
   });
 
   it('suggests the next commands below the list', () => {
-    const failed = answered(['--fail-on-drift', '--sim', '--env', 'staging'], true);
+    const failed = print(['--fail-on-drift', '--sim', '--env', 'staging'], true);
     expect(failed.said.indexOf('~ db ')).toBeLessThan(failed.said.indexOf('DRIFT_FOUND'));
     expect(failed.said).toContain('lockkeeper plan --reconcile --env staging --sim');
-    const fine = answered(['--text', '--sim', '--env', 'staging', '--plan', 'x.yaml']);
+    const fine = print(['--text', '--sim', '--env', 'staging', '--plan', 'x.yaml']);
     expect(fine.printed).toContain('`lockkeeper absorb db --env staging --plan x.yaml --sim`');
-    expect(answered(['--text'], false, clean).printed).not.toContain('reconcile');
+    expect(print(['--text'], false, clean).printed).not.toContain('reconcile');
   });
 
   it('streams a start line, the records and a settle line (R3.25)', () => {
-    const { printed } = answered(['--stream']);
+    const { printed } = print(['--stream']);
     expect(printed.trim().split('\n')).toHaveLength(4);
     expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({ records: document.records, doubts: [] });
   });
@@ -118,15 +118,15 @@ describe('a successful read', () => {
       status: 'in-sync',
     });
     const both = readDocument({ member: 'main' }, [record('web'), ofStack]);
-    const { printed } = answered(['--stream'], false, both);
+    const { printed } = print(['--stream'], false, both);
     expect(foldDriftLines(decodeDriftLines(printed), '2026-11-30T12:00:00Z')).toEqual({ records: both.records, doubts: [] });
     expect(printed.match(/"drift-start"/g)).toHaveLength(2);
   });
 
   it('writes to a file instead of stdout with -o', () => {
-    expect(answered(['-o', 'found.json'], true).printed).toBe('');
+    expect(print(['-o', 'found.json'], true).printed).toBe('');
     expect(parseDriftDocument(readFileSync(join(folder, 'found.json'), 'utf8'))).toEqual(document);
-    expect(answered(['--stream', '-o', 'found.ndjson']).printed).toBe('');
+    expect(print(['--stream', '-o', 'found.ndjson']).printed).toBe('');
     expect(readFileSync(join(folder, 'found.ndjson'), 'utf8').split('\n')).toHaveLength(5);
   });
 
@@ -134,10 +134,10 @@ describe('a successful read', () => {
     const canary = 'CANARY-in-a-drift-record';
     const given = readDocument({ member: 'main' }, [record('web', { status: 'drifted', attributes: [{ path: 'a', before: canary, after: `x${canary}` }] })]);
     for (const argv of [[], ['--text'], ['--stream'], ['-o', 'secret.json']]) {
-      const surroundings = around();
-      surroundings.redactor.register(canary);
-      const answer = driftAnswer({ document: given, read: 'live-read' }, asked(...argv), surroundings);
-      expect(answer.text(surroundings.console.screen) + JSON.stringify(answer.document)).not.toContain('CANARY');
+      const context = captureContext();
+      context.redactor.register(canary);
+      const result = driftResult({ document: given, read: 'live-read' }, parse(...argv), context);
+      expect(result.text(context.console.screen) + JSON.stringify(result.document)).not.toContain('CANARY');
     }
     expect(readFileSync(join(folder, 'secret.json'), 'utf8')).not.toContain('CANARY');
   });
@@ -146,12 +146,12 @@ describe('a successful read', () => {
 describe('a read that could not run', () => {
   /** Runs a command that fails before opening the backend. */
   async function refused(...argv: string[]) {
-    const surroundings = around();
-    const answer = await execute('drift', asked(...argv), { ...surroundings, reporter: surroundings.console, version: '1.2.3' });
-    printDiagnostics(surroundings.console, answer);
-    const printed = answer.text(surroundings.console.screen);
-    surroundings.console.end();
-    return { exit: answer.exit, printed, complained: surroundings.said.err };
+    const context = captureContext();
+    const result = await execute('drift', parse(...argv), { ...context, reporter: context.console, version: '1.2.3' });
+    printDiagnostics(context.console, result);
+    const printed = result.text(context.console.screen);
+    context.console.end();
+    return { exit: result.exit, printed, stderr: context.said.err };
   }
   const plan = (environments: string) => writeFileSync(join(folder, 'release.plan.yaml'), `version: 1\nenvironments: [${environments}]\nchanges: []\n`);
 
@@ -166,15 +166,15 @@ describe('a read that could not run', () => {
     ['command-failed', ['--plan', 'none.yaml', '--env', 'preview']],
   ] as const)('gives a document with the error %s, no records and exit code 1 (R3.28)', async (code, argv) => {
     plan('preview, production');
-    const { exit, printed, complained } = await refused(...argv);
+    const { exit, printed, stderr } = await refused(...argv);
     const found = parseDriftDocument(printed) as ReturnType<typeof readDocument>;
     expect(readErrors).toContain(code);
     expect({ exit, records: found.records, code: found.error?.code }).toEqual({ exit: 1, records: [], code });
-    expect(complained).toContain(found.error?.message.replace(/^[A-Z_]+: /, ''));
+    expect(stderr).toContain(found.error?.message.replace(/^[A-Z_]+: /, ''));
   });
 
   it('prints only to stderr with --stream (R3.29)', async () => {
-    expect(await refused('--stream', '--read', 'plan')).toEqual({ exit: 1, printed: '', complained: expect.stringContaining('not as plan') });
+    expect(await refused('--stream', '--read', 'plan')).toEqual({ exit: 1, printed: '', stderr: expect.stringContaining('--read plan is not supported') });
   });
 
   it('defaults to the only environment, and requires --env if there are several', async () => {

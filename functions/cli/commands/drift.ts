@@ -1,20 +1,20 @@
 import { failedRead, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
-import { declaredIn, readPlanFile } from '../checkout/plan-file.ts';
-import { documentOfScan } from '../drift/live.ts';
-import { memberOf } from '../drift/member.ts';
-import { judgePrinting } from '../drift/output-flags.ts';
-import { judgeLine, type ReadAsked, readAsked, withEnvironment } from '../drift/read-request.ts';
+import { declaredEnvironments, readPlanFile } from '../checkout/plan-file.ts';
+import { documentOfLedger } from '../drift/ledger-document.ts';
+import { resolveMember } from '../drift/member.ts';
+import { checkOutputFlags } from '../drift/output-flags.ts';
+import { assertKnownLine, parseReadRequest, type ReadRequest, withEnvironment } from '../drift/read-request.ts';
 import { ReadRefused } from '../drift/refused-read.ts';
-import { driftAnswer, type Printed } from '../drift/result.ts';
-import { documentOfLedger } from '../drift/state.ts';
+import { type DriftOutcome, driftResult } from '../drift/result.ts';
+import { documentOfScan } from '../drift/scan-document.ts';
 import { readStack } from '../drift/tool/read-stack.ts';
 import { isStackLine } from '../drift/tool/stack-line.ts';
-import { shownIn } from '../drift/visible-attributes.ts';
-import type { Surroundings } from '../model/context.ts';
+import { visibleAttributes } from '../drift/visible-attributes.ts';
+import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import type { CommandContext } from './command.ts';
 
 /**
@@ -22,16 +22,16 @@ import type { CommandContext } from './command.ts';
  * error, with exit code 1.
  * @throws Interrupted; LockkeeperError USAGE
  */
-export async function driftCommand(invocation: DriftInput, surroundings: CommandContext): Promise<Answer> {
-  judgePrinting(invocation, surroundings.cwd);
-  judgeShow(invocation, surroundings);
-  return driftAnswer(await printedOf(invocation, surroundings), invocation, surroundings);
+export async function driftCommand(input: DriftInput, context: CommandContext): Promise<CommandResult> {
+  checkOutputFlags(input, context.cwd);
+  checkShowFlag(input, context);
+  return driftResult(await readDrift(input, context), input, context);
 }
 
-function judgeShow(invocation: DriftInput, surroundings: Surroundings): void {
-  if (invocation.show === undefined) return;
-  shownIn({ show: invocation.show }, surroundings.cwd);
-  if (isStackLine(invocation, surroundings)) return;
+function checkShowFlag(input: DriftInput, context: Context): void {
+  if (input.show === undefined) return;
+  visibleAttributes({ show: input.show }, context.cwd);
+  if (isStackLine(input, context)) return;
   throw new LockkeeperError({
     code: 'USAGE',
     message: '--show applies only to Terraform, OpenTofu and Pulumi lines. Other lines always show their non-secret values.',
@@ -39,16 +39,16 @@ function judgeShow(invocation: DriftInput, surroundings: Surroundings): void {
   });
 }
 
-async function printedOf(invocation: DriftInput, surroundings: CommandContext): Promise<Printed> {
-  const { member } = invocation;
-  const { version } = surroundings;
+async function readDrift(input: DriftInput, context: CommandContext): Promise<DriftOutcome> {
+  const { member } = input;
+  const { version } = context;
   try {
-    if (isStackLine(invocation, surroundings)) return await readStack(invocation, surroundings);
-    const asked = readAsked(invocation);
-    const found = await memberOf(invocation, surroundings);
-    const { declared } = declaredIn(surroundings.cwd, found.plan);
-    const placed = withEnvironment(found, surroundings.environment, declared);
-    return { document: await read(placed, asked, surroundings), read: asked.read };
+    if (isStackLine(input, context)) return await readStack(input, context);
+    const request = parseReadRequest(input);
+    const found = await resolveMember(input, context);
+    const { declared } = declaredEnvironments(context.cwd, found.plan);
+    const resolved = withEnvironment(found, context.environment, declared);
+    return { document: await read(resolved, request, context), read: request.read };
   } catch (error) {
     if (error instanceof Interrupted) throw error;
     if (error instanceof ReadRefused) {
@@ -60,10 +60,10 @@ async function printedOf(invocation: DriftInput, surroundings: CommandContext): 
   }
 }
 
-async function read(input: DriftInput, request: ReadAsked, { backend, cwd, version }: CommandContext): Promise<ReadDocument> {
+async function read(input: DriftInput, request: ReadRequest, { backend, cwd, version }: CommandContext): Promise<ReadDocument> {
   if (request.read === 'state') {
     const { plan } = readPlanFile(cwd, input.plan);
     return backend.readScope(input, ({ store }, scope) => documentOfLedger(store, scope, plan, request, version));
   }
-  return documentOfScan(await backend.scan({ ...input, line: request.line, checkLines: (lines) => judgeLine(request, lines) }), request, version);
+  return documentOfScan(await backend.scan({ ...input, line: request.line, checkLines: (lines) => assertKnownLine(request, lines) }), request, version);
 }

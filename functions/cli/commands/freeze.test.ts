@@ -2,27 +2,27 @@ import { expect, it } from 'vitest';
 import type { Freeze } from '../../../shared/model/approval/freeze.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { lineOf, reportOf } from '../../../test/support/reports/report.ts';
-import { type Frozen, freezeAnswer } from './freeze.ts';
+import { type FreezeSummary, freezeResult } from './freeze.ts';
 
 const screen = { paint: painter(false), colour: false, width: 400 };
 const current: Freeze = { environment: 'production', reason: 'year end', until: '2026-12-31T00:00:00.000Z', by: 'kim' };
-const said = (frozen: Frozen, typed: object = {}) =>
-  freezeAnswer('production', frozen, { sim: false, local: false, stateDir: '.lockkeeper', ...typed }).text(screen);
+const render = (frozen: FreezeSummary, flags: object = {}) =>
+  freezeResult('production', frozen, { sim: false, local: false, stateDir: '.lockkeeper', ...flags }).text(screen);
 
 it('freeze reports its reach, the freeze it replaces and how to lift it', () => {
-  const here = said({ current, before: { ...current, reason: 'a move', by: 'ada' } }, { sim: true });
+  const here = render({ current, before: { ...current, reason: 'a move', by: 'ada' } }, { sim: true });
   expect(here).toContain('This affects only simulated runs in this folder');
   expect(here).toContain('This replaces the previous freeze: production is frozen until 2026-12-31 00:00 UTC by ada: a move.');
   expect(here).toContain('To lift the freeze, run `lockkeeper unfreeze production --sim`.');
-  const deployed = said({ current, before: undefined }, { stack: 'Lockkeeper' });
+  const deployed = render({ current, before: undefined }, { stack: 'Lockkeeper' });
   expect(deployed).not.toMatch(/this folder|replaces/);
   expect(deployed).toContain('`lockkeeper unfreeze production --stack Lockkeeper`');
 });
 
 it('unfreeze reports the resumed runs, or that nothing was frozen', () => {
   const resumed = [reportOf({ kind: 'destroy', lines: [lineOf('db', { status: 'destroyed', notes: { destroyed: 'Neon branch live' } })] })];
-  expect(said({ current: undefined, before: current, resumed })).toBe(
+  expect(render({ current: undefined, before: current, resumed })).toBe(
     'production is no longer frozen.\nRun 5d41402abc4b: 1 line removed. See `lockkeeper receipt 5d41402abc4b`.\n',
   );
-  expect(said({ current: undefined, before: undefined })).toBe('production was not frozen. Nothing changed.\n');
+  expect(render({ current: undefined, before: undefined })).toBe('production was not frozen. Nothing changed.\n');
 });

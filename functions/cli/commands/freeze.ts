@@ -8,22 +8,22 @@ import { maxFreezeDays, readFreeze } from '../../../shared/store/freezes/freeze.
 import { parseUntil } from '../../../shared/store/overrides/until.ts';
 import type { FreezeOutcome } from '../backends/backend.ts';
 import type { FreezeCommand, Input, Invocation } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
-import { type Typed, withFlags } from '../output/next-command.ts';
+import type { CommandResult } from '../model/result.ts';
+import { type HintFlags, withFlags } from '../output/next-command.ts';
 import type { CommandHandler } from './command.ts';
 
 /** `freeze` and `unfreeze`. */
 export function freezeCommand(command: FreezeCommand): CommandHandler<Input<'env', 'until' | 'reason'>> {
   return (input, { backend, redactor }) =>
     backend.write('operate', async (writer) => {
-      const change = freezeSaid({ ...input, command }, writer.store.clock.now(), redactor.mask);
+      const change = parseFreezeChange({ ...input, command }, writer.store.clock.now(), redactor.mask);
       const before = await readFreeze(writer.store, writer.repository.id, input.env);
-      return freezeAnswer(input.env, { ...(await writer.setFreeze(input, change)), before }, input);
+      return freezeResult(input.env, { ...(await writer.setFreeze(input, change)), before }, input);
     });
 }
 
 /** `mask` removes secrets from the reason, which other users can read. @throws LockkeeperError USAGE for an invalid `until`. */
-export function freezeSaid(
+export function parseFreezeChange(
   { command, until = '', reason = '' }: Pick<Invocation, 'command' | 'until' | 'reason'>,
   now: number,
   mask: (text: string) => string = (text) => text,
@@ -32,34 +32,34 @@ export function freezeSaid(
   return { until: parseUntil(until, now, maxFreezeDays), reason: mask(reason) };
 }
 
-export interface Frozen extends FreezeOutcome {
+export interface FreezeSummary extends FreezeOutcome {
   readonly before: Freeze | undefined;
 }
 
-export function freezeAnswer(environment: string, { current, before, resumed = [] }: Frozen, typed: Typed): Answer {
+export function freezeResult(environment: string, { current, before, resumed = [] }: FreezeSummary, flags: HintFlags): CommandResult {
   const runs = resumed.map((report) => ({ run: report.run, kind: report.kind, status: report.status, outcome: outcomeOf(report).title }));
   return {
     exit: 0,
     document: { environment, frozen: current ?? null, ...(runs.length === 0 ? {} : { runs }) },
     text: ({ columns }) => {
       const rows = current
-        ? frozenRows(current, before, typed)
+        ? frozenRows(current, before, flags)
         : [before ? `${environment} is no longer frozen.` : `${environment} was not frozen. Nothing changed.`];
-      const came = runs.map(
-        ({ run, outcome }) => `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, typed)}.`,
+      const runRows = runs.map(
+        ({ run, outcome }) => `Run ${run.slice(0, 12)}: ${outcome}. See ${withFlags(`\`lockkeeper receipt ${run.slice(0, 12)}\``, flags)}.`,
       );
-      return wrapLines(`${[...rows, ...came].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
+      return wrapLines(`${[...rows, ...runRows].map((row) => plain(row, 2000)).join('\n')}\n`, columns);
     },
   };
 }
 
-function frozenRows(current: Freeze, before: Freeze | undefined, typed: Typed): string[] {
-  const { sim, stack } = typed;
-  const here = stack === undefined ? ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.` : '';
+function frozenRows(current: Freeze, before: Freeze | undefined, flags: HintFlags): string[] {
+  const { sim, stack } = flags;
+  const localNote = stack === undefined ? ` This affects only ${sim ? 'simulated' : 'local'} runs in this folder. To freeze an installation, use --stack.` : '';
   const same = before && before.until === current.until && before.reason === current.reason && before.by === current.by;
   return [
-    `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${here}`,
+    `${freezeText(current)} New applies are blocked until then; you can still plan and approve.${localNote}`,
     ...(before && !same ? [`This replaces the previous freeze: ${freezeText(before)}`] : []),
-    `To lift the freeze, run ${withFlags(`\`lockkeeper unfreeze ${current.environment}\``, typed)}.`,
+    `To lift the freeze, run ${withFlags(`\`lockkeeper unfreeze ${current.environment}\``, flags)}.`,
   ];
 }

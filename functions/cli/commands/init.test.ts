@@ -7,7 +7,7 @@ import type { DriftItem } from '../../../shared/model/ledger/drift.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { Invocation } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { initialize } from './init.ts';
 import { validate } from './validate.ts';
 
@@ -23,18 +23,18 @@ const write = (path: string, text: string) => {
 };
 const read = (path = 'release.plan.yaml') => readFileSync(join(cwd, path), 'utf8');
 const files = () => readdirSync(cwd).sort();
-const said = (answer: Answer): string => answer.text({ paint: painter(false), colour: false, width: 100 });
+const render = (result: CommandResult): string => result.text({ paint: painter(false), colour: false, width: 100 });
 
-function typed(...flags: string[]): Invocation {
+function parse(...flags: string[]): Invocation {
   const parsed = parseCommandLine(['init', ...flags], '1');
   if ('text' in parsed) throw new Error(parsed.text);
   return parsed.invocation;
 }
 
-const noLook = (): never => {
+const unexpectedPlan = (): never => {
   throw new Error('nothing was to be planned');
 };
-const start = (...flags: string[]) => initialize(typed(...flags), { cwd }, noLook);
+const start = (...flags: string[]) => initialize(parse(...flags), { cwd }, unexpectedPlan);
 
 const drift = (key: string, label: string, adapter = 'vercel', op = 'env'): DriftItem => ({
   kind: 'unmanaged',
@@ -47,13 +47,13 @@ const drift = (key: string, label: string, adapter = 'vercel', op = 'env'): Drif
 const found = [drift('env:preview:*:API', 'API'), drift('env:preview:feat:ONE', 'ONE'), drift('env:preview:*:OTHER', 'OTHER')];
 
 /** A fake plan run that reports these resources. */
-const seeing =
+const planFinding =
   (drift: readonly DriftItem[], rest: object = {}, meanwhile = () => {}) =>
-  async (): Promise<Answer> => {
+  async (): Promise<CommandResult> => {
     meanwhile();
     return { exit: 0, document: { environment: 'preview', lines: [], drift, ...rest }, text: () => '' };
   };
-const adopting = (look: ReturnType<typeof seeing>, ...flags: string[]) => initialize(typed(...flags), { cwd }, look);
+const adopting = (runPlan: ReturnType<typeof planFinding>, ...flags: string[]) => initialize(parse(...flags), { cwd }, runPlan);
 
 const plan = `version: 1
 providers: { vercel: { project: p }, neon: { project: n } }
@@ -66,8 +66,8 @@ describe('init without a plan file', () => {
     write('package.json', JSON.stringify({ dependencies: { '@neondatabase/serverless': '1', '@clerk/nextjs': '6' }, devDependencies: { vercel: '40' } }));
     write('.vercel/project.json', JSON.stringify({ projectId: 'prj_abc', orgId: 'team_x' }));
     write('.neon', JSON.stringify({ projectId: 'calm-river-1' }));
-    const answer = await start();
-    expect(answer).toMatchObject({
+    const result = await start();
+    expect(result).toMatchObject({
       exit: 0,
       document: {
         created: true,
@@ -78,8 +78,8 @@ describe('init without a plan file', () => {
     });
     for (const part of ['project: calm-river-1', 'project: prj_abc', 'team: team_x', 'db.connection_string']) expect(read()).toContain(part);
     expect(read()).toMatch(/^rollback: restore\b/m);
-    expect(validate(typed(), { cwd })).toMatchObject({ exit: 0, document: { warnings: [] } });
-    expect(said(answer)).toContain('= Neon: package.json: @neondatabase/serverless, .neon');
+    expect(validate(parse(), { cwd })).toMatchObject({ exit: 0, document: { warnings: [] } });
+    expect(render(result)).toContain('= Neon: package.json: @neondatabase/serverless, .neon');
   });
 
   it.each([
@@ -92,7 +92,7 @@ describe('init without a plan file', () => {
     await start();
     expect(read()).toContain(`  ${name}: { from: db.${kind}_connection_string }`);
     expect(read()).not.toContain(`env://${name}`);
-    expect(validate(typed(), { cwd })).toMatchObject({ exit: 0 });
+    expect(validate(parse(), { cwd })).toMatchObject({ exit: 0 });
   });
 
   it.each([
@@ -113,15 +113,15 @@ describe('init without a plan file', () => {
     ['files that are broken', { 'package.json': '{', '.vercel/project.json': '[]', '.neon': '' }, false, ['neon', 'vercel']],
   ])('%s: the plan is valid, and says what to fill in', async (_, there, assumed, adapters) => {
     for (const [path, text] of Object.entries(there)) write(path, text);
-    const answer = await start();
-    const { detected } = answer.document as { detected: { assumed: boolean; todo: { path: string; placeholder: string }[] } };
+    const result = await start();
+    const { detected } = result.document as { detected: { assumed: boolean; todo: { path: string; placeholder: string }[] } };
     expect(detected.assumed).toBe(assumed);
-    expect(validate(typed(), { cwd })).toMatchObject({ exit: 0, document: { warnings: [] } });
+    expect(validate(parse(), { cwd })).toMatchObject({ exit: 0, document: { warnings: [] } });
     expect([...read().matchAll(/^ {4}adapter: (\w+)$/gm)].map(([, adapter]) => adapter)).toEqual(adapters);
     expect(detected.todo.length).toBeGreaterThan(0);
     for (const { path, placeholder } of detected.todo) {
       expect(read()).toContain(`project: ${placeholder}`);
-      expect(said(answer)).toContain(`Fill in ${path} (${placeholder})`);
+      expect(render(result)).toContain(`Fill in ${path} (${placeholder})`);
     }
   });
 
@@ -131,22 +131,22 @@ describe('init without a plan file', () => {
       'STRIPE_SECRET_KEY=sk_live_51HcanaryCanary\nPEM="-----BEGIN\nAAAACANARY=\n-----"\nexport NODE_ENV=test\nDATABASE_URL=postgres://a:canarypassword@h/d\n',
     );
     write('.env', 'CLERK_SECRET_KEY=sk_test_canary\nVERCEL_PROJECT_ID=prj_canary\nMIICANARY=\n');
-    const answer = await start();
+    const result = await start();
     expect(read()).toContain('# STRIPE_SECRET_KEY: { secret: env://STRIPE_SECRET_KEY }');
-    expect(answer.document).toMatchObject({ detected: { found: [{ id: 'vercel' }, { id: 'clerk' }] } });
-    expect(`${read()}${said(answer)}${JSON.stringify(answer.document)}`).not.toMatch(/canary|sk_live|sk_test|NODE_ENV/i);
+    expect(result.document).toMatchObject({ detected: { found: [{ id: 'vercel' }, { id: 'clerk' }] } });
+    expect(`${read()}${render(result)}${JSON.stringify(result.document)}`).not.toMatch(/canary|sk_live|sk_test|NODE_ENV/i);
   });
 
   it('reports providers without an adapter', async () => {
     write('netlify.toml', '');
-    expect(said(await start())).toContain('? Netlify: netlify.toml. No built-in adapter supports this provider. Use `http.resource`');
+    expect(render(await start())).toContain('? Netlify: netlify.toml. No built-in adapter supports this provider. Use `http.resource`');
   });
 
   it('only prints the file with --dry-run', async () => {
-    const answer = await start('--dry-run');
+    const result = await start('--dry-run');
     expect(files()).toEqual([]);
-    expect(answer.document).toMatchObject({ created: false, dryRun: true, text: expect.stringContaining('version: 1') });
-    expect(said(answer)).toContain('changes:');
+    expect(result.document).toMatchObject({ created: false, dryRun: true, text: expect.stringContaining('version: 1') });
+    expect(render(result)).toContain('changes:');
   });
 
   it('rejects --adopt', async () => {
@@ -168,8 +168,8 @@ describe('init with a plan file', () => {
   beforeEach(() => write('release.plan.yaml', plan));
 
   it('appends lines for unmanaged resources and keeps every existing byte (R0.3)', async () => {
-    const answer = await adopting(seeing([...found, drift('branch:Feat/X', 'Neon branch Feat/X', 'neon', 'branch')]));
-    expect(answer.document).toMatchObject({
+    const result = await adopting(planFinding([...found, drift('branch:Feat/X', 'Neon branch Feat/X', 'neon', 'branch')]));
+    expect(result.document).toMatchObject({
       created: false,
       detected: null,
       added: [
@@ -203,26 +203,26 @@ describe('init with a plan file', () => {
     environments: [preview]
     name: Feat/X
 `);
-    expect(validate(typed(), { cwd })).toMatchObject({ exit: 0 });
+    expect(validate(parse(), { cwd })).toMatchObject({ exit: 0 });
   });
 
   it('skips resources that are already planned or reported twice', async () => {
     const lines = [{ id: 'env', adapter: 'vercel', op: 'env', status: 'create', changes: [{ key: 'env:preview:*:API' }] }];
-    const answer = await adopting(seeing([...found, ...found], { lines }));
-    expect(answer.document['added']).toMatchObject([{ keys: ['env:preview:feat:ONE'] }, { keys: ['env:preview:*:OTHER'] }]);
+    const result = await adopting(planFinding([...found, ...found], { lines }));
+    expect(result.document['added']).toMatchObject([{ keys: ['env:preview:feat:ONE'] }, { keys: ['env:preview:*:OTHER'] }]);
   });
 
   it('adds a number to an id that is taken', async () => {
     write('release.plan.yaml', plan.replace('id: env,', 'id: env-preview,'));
-    expect((await adopting(seeing(found.slice(0, 1)))).document['added']).toMatchObject([{ id: 'env-preview-2' }]);
+    expect((await adopting(planFinding(found.slice(0, 1)))).document['added']).toMatchObject([{ id: 'env-preview-2' }]);
   });
 
   it.each(['env:preview:*:API', 'API', 'id of API'])('adopts only %s when it is named', async (name) => {
-    expect((await adopting(seeing(found), '--adopt', name)).document['added']).toMatchObject([{ keys: ['env:preview:*:API'] }]);
+    expect((await adopting(planFinding(found), '--adopt', name)).document['added']).toMatchObject([{ keys: ['env:preview:*:API'] }]);
   });
 
   it('rejects an unknown name and lists the candidates', async () => {
-    const refused = adopting(seeing(found), '--adopt', 'ONE', '--adopt', 'NOTHING');
+    const refused = adopting(planFinding(found), '--adopt', 'ONE', '--adopt', 'NOTHING');
     await expect(refused).rejects.toMatchObject({
       problem: { code: 'USAGE', message: 'No unmanaged resource matches NOTHING.', hint: expect.stringContaining('env:preview:*:OTHER') },
     });
@@ -230,26 +230,26 @@ describe('init with a plan file', () => {
   });
 
   it('only prints the lines with --dry-run', async () => {
-    const answer = await adopting(seeing(found), '--dry-run');
+    const result = await adopting(planFinding(found), '--dry-run');
     expect([read(), files()]).toEqual([plan, ['release.plan.yaml']]);
-    expect(answer.document).toMatchObject({ dryRun: true, text: expect.stringContaining('API: { keep: true }') });
+    expect(result.document).toMatchObject({ dryRun: true, text: expect.stringContaining('API: { keep: true }') });
   });
 
   it('does not overwrite a file edited during planning', async () => {
     const edited = `${plan}# mine\n`;
-    await expect(adopting(seeing(found, {}, () => write('release.plan.yaml', edited)))).rejects.toThrow(/changed during planning/);
+    await expect(adopting(planFinding(found, {}, () => write('release.plan.yaml', edited)))).rejects.toThrow(/changed during planning/);
     expect([read(), files()]).toEqual([edited, ['release.plan.yaml']]);
   });
 
   it('warns about unsupported ops, keys with interpolation and masked keys', async () => {
-    const answer = await adopting(
-      seeing([
+    const result = await adopting(
+      planFinding([
         drift('x#y=z', 'an item', 'http', 'list_item'),
         drift('branch:${ctx.sha}', 'odd', 'neon', 'branch'),
         drift('branch:[REDACTED]', 'masked', 'neon', 'branch'),
       ]),
     );
-    expect(answer.document).toMatchObject({
+    expect(result.document).toMatchObject({
       added: [],
       warnings: ['an item', 'odd', 'masked'].map((label) => ({ message: expect.stringContaining(label) })),
     });
@@ -257,12 +257,12 @@ describe('init with a plan file', () => {
   });
 
   it('returns the error of a failed plan', async () => {
-    const failed: Answer = { exit: 3, problem: { code: 'LOCK_HELD', message: 'held' }, document: {}, text: () => 'held' };
+    const failed: CommandResult = { exit: 3, problem: { code: 'LOCK_HELD', message: 'held' }, document: {}, text: () => 'held' };
     expect(await adopting(async () => failed)).toMatchObject({ exit: 3, problem: { code: 'LOCK_HELD' } });
   });
 
   it('rejects an invalid plan file before planning', async () => {
     write('release.plan.yaml', plan.replace('op: env', 'op: envy'));
-    await expect(initialize(typed(), { cwd }, noLook)).rejects.toBeInstanceOf(LockkeeperError);
+    await expect(initialize(parse(), { cwd }, unexpectedPlan)).rejects.toBeInstanceOf(LockkeeperError);
   });
 });

@@ -8,80 +8,80 @@ import { readPlan } from '../../../shared/plan/read.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
-import { judgeWhere } from '../backends/check-target.ts';
+import { checkTarget } from '../backends/check-target.ts';
 import { type PlanFile, readPlanBytes, readPlanFile } from '../checkout/plan-file.ts';
-import { chosen, linesFor, type Taken, type Unmanaged, unmanagedIn } from '../init/adoptable.ts';
+import { type Adoption, buildAdoptionLines, findUnmanaged, selectResources, type UnmanagedResource } from '../init/adoptable.ts';
 import { type Detected, detect } from '../init/detect.ts';
 import { addIgnore, missingIgnore } from '../init/git-ignore.ts';
-import { withLines } from '../init/insert.ts';
+import { appendLines } from '../init/insert.ts';
 import { flowText } from '../init/line-text.ts';
 import { type StackLines, stackLines, stacksWithoutLines } from '../init/stack-lines.ts';
 import { type Starter, starterPlan } from '../init/starter.ts';
-import type { Surroundings } from '../model/context.ts';
+import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer, Screen } from '../model/result.ts';
+import type { CommandResult, Screen } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
 import type { CommandHandler } from './command.ts';
 import { runCommand } from './run.ts';
 
 type InitInput = Input<never, 'adopt' | 'dryRun'>;
-type RunPlan = () => Promise<Answer>;
+type RunPlan = () => Promise<CommandResult>;
 
 export const initCommand: CommandHandler<InitInput> = (input, context) =>
   initialize(input, context, async () => {
-    await judgeWhere(input, context.cwd, 'write');
+    await checkTarget(input, context.cwd, 'write');
     return runCommand('plan')(input, context);
   });
 
-const remark = 'Existing resources, adopted by `lockkeeper init`.';
+const adoptedComment = 'Existing resources, adopted by `lockkeeper init`.';
 
 /**
  * Without a plan file, creates one from the repository's files, offline. With one, runs a plan and appends lines for the unmanaged resources
  * it finds.
  * @throws LockkeeperError USAGE; errors from planning.
  */
-export async function initialize(invocation: InitInput, { cwd }: Pick<Surroundings, 'cwd'>, runPlan: RunPlan): Promise<Answer> {
-  const ignore = missingIgnore(cwd, invocation.stateDir);
-  const answer = existsSync(resolve(cwd, invocation.plan)) ? await adopt(invocation, cwd, runPlan) : start(invocation, cwd);
-  if (ignore !== undefined && !invocation.dryRun) addIgnore(cwd, ignore);
-  if (ignore === undefined) return answer;
-  const said = invocation.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
-  return { ...answer, document: { ...answer.document, ignored: ignore }, text: (screen) => `${answer.text(screen)}${said}\n` };
+export async function initialize(input: InitInput, { cwd }: Pick<Context, 'cwd'>, runPlan: RunPlan): Promise<CommandResult> {
+  const ignore = missingIgnore(cwd, input.stateDir);
+  const result = existsSync(resolve(cwd, input.plan)) ? await adopt(input, cwd, runPlan) : createPlanFile(input, cwd);
+  if (ignore !== undefined && !input.dryRun) addIgnore(cwd, ignore);
+  if (ignore === undefined) return result;
+  const paragraph = input.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
+  return { ...result, document: { ...result.document, ignored: ignore }, text: (screen) => `${result.text(screen)}${paragraph}\n` };
 }
 
-function start(invocation: InitInput, cwd: string): Answer {
-  if ((invocation.adopt ?? []).length > 0)
+function createPlanFile(input: InitInput, cwd: string): CommandResult {
+  if ((input.adopt ?? []).length > 0)
     throw new LockkeeperError({
       code: 'USAGE',
-      message: `Cannot adopt resources: ${invocation.plan} does not exist.`,
+      message: `Cannot adopt resources: ${input.plan} does not exist.`,
       hint: 'Run `lockkeeper init` without --adopt first.',
     });
   const detected = detect(cwd);
   const stacks = stackLines(cwd, detected.found.length > 0);
   const starter = starterPlan(detected, stacks.rows);
-  const [mistake] = readPlan(starter.text, invocation.plan, registry).problems;
-  if (mistake) throw new LockkeeperError(mistake);
-  if (!invocation.dryRun) writeNew(resolve(cwd, invocation.plan), starter.text, invocation.plan);
+  const [problem] = readPlan(starter.text, input.plan, registry).problems;
+  if (problem) throw new LockkeeperError(problem);
+  if (!input.dryRun) writeNew(resolve(cwd, input.plan), starter.text, input.plan);
   const { found, unsupported } = detected;
   const { todo, assumed, text } = starter;
   return {
     exit: 0,
     document: {
-      created: !invocation.dryRun,
-      path: invocation.plan,
+      created: !input.dryRun,
+      path: input.plan,
       detected: { found, unsupported, todo, assumed, ...(stacks.lines.length === 0 ? {} : { stacks: stacks.lines }) },
       added: [],
       warnings: stacks.warnings,
-      ...(invocation.dryRun ? { dryRun: true, text } : {}),
+      ...(input.dryRun ? { dryRun: true, text } : {}),
     },
-    text: (screen) => startText(invocation, detected, starter, stacks, screen),
+    text: (screen) => createdText(input, detected, starter, stacks, screen),
   };
 }
 
 const nextWithStacks =
   'Next: allow stacks in lockkeeper.yaml (at least `version: 1` and `environments: { production: { stacks: {} } }`) and commit it to the default branch. Then run `lockkeeper plan --env production`.';
 
-function startText(
+function createdText(
   { plan, dryRun }: InitInput,
   { found, unsupported }: Detected,
   { text, todo, assumed }: Starter,
@@ -98,36 +98,36 @@ function startText(
     roots.length > 0
       ? nextWithStacks
       : `Next: ${todo.length > 0 ? 'fill in the placeholders, then ' : ''}run \`lockkeeper validate\`. Try the plan against simulated providers with \`lockkeeper apply --sim\`.`;
-  const made = dryRun ? `Would create ${plan}:\n\n${text}` : `${paint('done', '+')} Created ${plan}.`;
-  const said = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
+  const summary = dryRun ? `Would create ${plan}:\n\n${text}` : `${paint('done', '+')} Created ${plan}.`;
+  const paragraph = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
   // Do not wrap the file's content.
-  return `${[said([...seen, ...roots, ...others, ...guess]), dryRun ? made : said([made]), said([...notes, ...fill, next])].filter((part) => part !== '').join('\n')}\n`;
+  return `${[paragraph([...seen, ...roots, ...others, ...guess]), dryRun ? summary : paragraph([summary]), paragraph([...notes, ...fill, next])].filter((part) => part !== '').join('\n')}\n`;
 }
 
-async function adopt(invocation: InitInput, cwd: string, runPlan: RunPlan): Promise<Answer> {
-  const file = readPlanFile(cwd, invocation.plan);
+async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<CommandResult> {
+  const file = readPlanFile(cwd, input.plan);
   const seen = await runPlan();
   const report = seen.document as unknown as { environment?: string; drift?: readonly DriftItem[]; lines?: readonly LineReport[] };
   const { environment, drift, lines } = report;
   // The plan failed before reading any resource, so return its error.
   if (environment === undefined || drift === undefined || lines === undefined) return seen;
-  const found = chosen(unmanagedIn({ drift, lines }), invocation.adopt ?? []);
+  const found = selectResources(findUnmanaged({ drift, lines }), input.adopt ?? []);
   const ids = file.plan.lines.map(({ id }) => id);
-  const { taken, left } = linesFor(found, registry, { environment, ids });
+  const { taken, left } = buildAdoptionLines(found, registry, { environment, ids });
   const paths = file.plan.lines.map(({ params }) => params['path']);
-  const warnings = [...left.map(unadoptable), ...lines.flatMap(notLooked), ...stacksWithoutLines(cwd, paths)];
-  if (taken.length === 0) return adopted(invocation, [], warnings, '');
-  const { bytes, added } = withLines(
+  const warnings = [...left.map(unadoptable), ...lines.flatMap(unreadLineWarnings), ...stacksWithoutLines(cwd, paths)];
+  if (taken.length === 0) return adoptionResult(input, [], warnings, '');
+  const { bytes, added } = appendLines(
     file.bytes,
     taken.map(({ line }) => line),
-    remark,
+    adoptedComment,
   );
-  judgeResult(file, bytes, taken);
-  if (!invocation.dryRun) replace(cwd, file, bytes);
-  return adopted(invocation, taken, warnings, added);
+  assertLinesAdded(file, bytes, taken);
+  if (!input.dryRun) replace(cwd, file, bytes);
+  return adoptionResult(input, taken, warnings, added);
 }
 
-function adopted({ plan, dryRun }: InitInput, taken: readonly Taken[], warnings: readonly Problem[], text: string): Answer {
+function adoptionResult({ plan, dryRun }: InitInput, taken: readonly Adoption[], warnings: readonly Problem[], text: string): CommandResult {
   const added = taken.map(({ line: { id, adapter, op }, keys }) => ({ id, adapter, op, keys }));
   const resources = count(taken.flatMap(({ keys }) => keys).length, 'resource');
   return {
@@ -147,17 +147,17 @@ function adopted({ plan, dryRun }: InitInput, taken: readonly Taken[], warnings:
   };
 }
 
-const unadoptable = ({ adapter, op, label }: Unmanaged): Problem => ({
+const unadoptable = ({ adapter, op, label }: UnmanagedResource): Problem => ({
   code: 'ADOPT_REQUIRED',
   message: `${label} is unmanaged, and ${adapter}.${op} cannot generate a line for it.`,
   hint: 'To manage it, add a line to the plan file manually.',
 });
 
-const notLooked = ({ id, status, problem }: LineReport): Problem[] =>
+const unreadLineWarnings = ({ id, status, problem }: LineReport): Problem[] =>
   status === 'error' && problem ? [{ ...problem, message: `Could not check line ${id} for unmanaged resources: ${problem.message}` }] : [];
 
 /** Checks that the edited file parses to the original lines followed by the new ones. */
-function judgeResult({ path, plan }: PlanFile, bytes: Buffer, taken: readonly Taken[]): void {
+function assertLinesAdded({ path, plan }: PlanFile, bytes: Buffer, taken: readonly Adoption[]): void {
   const { plan: after, problems } = readPlan(bytes, path, registry);
   const wanted = [...plan.lines.map(({ id }) => id), ...taken.map(({ line }) => line.id)];
   const same = JSON.stringify(after?.lines.map(({ id }) => id)) === JSON.stringify(wanted);
@@ -184,8 +184,8 @@ function replace(cwd: string, { path, bytes }: PlanFile, after: Buffer): void {
   if (!readPlanBytes(cwd, path).equals(bytes))
     throw new LockkeeperError({ code: 'USAGE', message: `${path} changed during planning.`, hint: 'Nothing was written. Run the command again.' });
   const target = realpathSync(resolve(cwd, path));
-  const beside = `${target}.${process.pid}`;
-  writeFileSync(beside, after, { flag: 'wx' });
-  chmodSync(beside, statSync(target).mode & 0o777);
-  renameSync(beside, target);
+  const temporary = `${target}.${process.pid}`;
+  writeFileSync(temporary, after, { flag: 'wx' });
+  chmodSync(temporary, statSync(target).mode & 0o777);
+  renameSync(temporary, target);
 }

@@ -8,7 +8,7 @@ import { readStaleRecords } from '../../../shared/store/approvals/stale-plans.ts
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../shared/store/runs/run-log.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { listedRun, runRows } from './runs.ts';
 import type { View } from './view.ts';
 import { readCommand } from './view.ts';
@@ -16,7 +16,7 @@ import { readCommand } from './view.ts';
 export const logCommand = readCommand<Input<'run'>>(log);
 
 /** Lists a run's events, oldest first. @throws LockkeeperError NOT_FOUND, USAGE */
-export async function log({ store, repository, run: wanted }: View): Promise<Answer> {
+export async function log({ store, repository, run: wanted }: View): Promise<CommandResult> {
   if (wanted === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'A run id is required.', hint: 'List recent runs with `lockkeeper runs`.' });
   const run = listedRun(await findRun(store, repository.id, wanted));
   const [events, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);
@@ -37,7 +37,7 @@ function rowsOf(events: readonly RunEvent[], stops: readonly PlanStale[]): strin
 }
 
 function eventText({ at, event, round, detail, problem }: RunEvent): string {
-  const told = detail !== undefined && /^[0-9a-f]{64}$/.test(detail) ? `plan ${shortDigest(detail)}` : detail;
-  const more = [...(told === undefined ? [] : [plain(told)]), ...(problem ? [problemText(problem)] : [])].join('; ');
+  const description = detail !== undefined && /^[0-9a-f]{64}$/.test(detail) ? `plan ${shortDigest(detail)}` : detail;
+  const more = [...(description === undefined ? [] : [plain(description)]), ...(problem ? [problemText(problem)] : [])].join('; ');
   return `${at.slice(0, 23).replace('T', ' ')}  round ${round}  ${event}${more === '' ? '' : `: ${more}`}`;
 }

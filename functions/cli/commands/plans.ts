@@ -12,25 +12,25 @@ import { findPlan, type PlanWithRequests } from '../../../shared/store/approvals
 import { readPlanDiff } from '../../../shared/store/runs/plan-diffs.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { withFlags } from '../output/next-command.ts';
-import { diffText, readSealed } from '../output/tool-text.ts';
+import { diffText, readEncrypted } from '../output/tool-text.ts';
 import type { View } from './view.ts';
 import { readCommand } from './view.ts';
 
 export const diffCommand = readCommand<Input<'digest' | 'other'>>(diffPlans);
 
 /** Shows the changes that approving a plan would allow. @throws LockkeeperError as {@link findPlan} does. */
-export async function showPlan({ store, repository, digest = '', full, typed }: View): Promise<Answer> {
+export async function showPlan({ store, repository, digest = '', full, flags }: View): Promise<CommandResult> {
   const plan = await findPlan(store, repository.id, digest);
   const { document, questions, shown } = plan;
-  const became = await whatCameOf(store, plan);
+  const outcomes = await describeClosedRequests(store, plan);
   const diffs = full ? await diffsOf(store, plan) : undefined;
   const hint = shown && !full ? valuesHint(shown, plan.digest) : undefined;
   return {
     exit: 0,
     document: {
-      ...namesOf(plan),
+      ...digestsOf(plan),
       environment: document.environment,
       scope: document.scope,
       plan: document,
@@ -41,10 +41,10 @@ export async function showPlan({ store, repository, digest = '', full, typed }: 
     text: ({ paint, columns }) =>
       [
         wrapLines(
-          planText(plan, paint, (run, q) => became.get(`${run}#${q}`), full),
+          planText(plan, paint, (run, q) => outcomes.get(`${run}#${q}`), full),
           columns,
         ),
-        ...(hint ? [`${wrapLines(hint.text, columns)}\n  ${withFlags(hint.commands.join(), typed).slice(1, -1)}\n`] : []),
+        ...(hint ? [`${wrapLines(hint.text, columns)}\n  ${withFlags(hint.commands.join(), flags).slice(1, -1)}\n`] : []),
         ...(diffs ?? []).map(({ line, diff }) => `Complete diff of line ${plain(line)}:\n\n${diffText(diff, paint)}\n`),
       ].join('\n'),
   };
@@ -56,7 +56,7 @@ function diffsOf(store: View['store'], { digest, document }: PlanWithRequests): 
   const planned = document.lines.filter((line) => isToolLine(line) && line.effects.some((effect) => isWrite(effect) && effect.action !== 'run'));
   return Promise.all(
     planned.map(async ({ id: line }) => {
-      const diff = await readSealed(store, await readPlanDiff(store.table, digest, line));
+      const diff = await readEncrypted(store, await readPlanDiff(store.table, digest, line));
       if (diff) return { line, diff: diff.toString('utf8') };
       throw new LockkeeperError({
         code: 'NOT_FOUND',
@@ -68,31 +68,31 @@ function diffsOf(store: View['store'], { digest, document }: PlanWithRequests): 
 }
 
 /** Compares two plans. Exits with 0 even if they differ. @throws LockkeeperError as {@link findPlan} does. */
-export async function diffPlans({ store, repository, digest = '', other = '' }: View): Promise<Answer> {
+export async function diffPlans({ store, repository, digest = '', other = '' }: View): Promise<CommandResult> {
   const [earlier, later] = await Promise.all([findPlan(store, repository.id, digest), findPlan(store, repository.id, other)]);
   const found = comparePlans(earlier.document, later.document);
   return {
     exit: 0,
-    document: { from: namesOf(earlier), to: namesOf(later), ...found },
+    document: { from: digestsOf(earlier), to: digestsOf(later), ...found },
     text: ({ paint, columns }) => wrapLines(comparisonText(earlier, later, found, paint), columns),
   };
 }
 
-const namesOf = ({ digest, document }: PlanWithRequests) => ({ digest, effectsDigest: effectsDigest(document) });
+const digestsOf = ({ digest, document }: PlanWithRequests) => ({ digest, effectsDigest: effectsDigest(document) });
 
 const verbs = { approve: 'approved', reject: 'rejected' } as const;
 
 /** Describes the decisions and run status of each closed approval request, keyed by `<run>#<q>`. */
-async function whatCameOf({ table }: View['store'], { digest, questions }: PlanWithRequests): Promise<ReadonlyMap<string, string>> {
+async function describeClosedRequests({ table }: View['store'], { digest, questions }: PlanWithRequests): Promise<ReadonlyMap<string, string>> {
   const closed = questions.filter(({ state }) => state === 'closed');
-  const told = await Promise.all(
+  const entries = await Promise.all(
     closed.map(async ({ run: id, q }): Promise<[string, string]> => {
       const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);
-      const answers = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
+      const verdicts = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
       const isLast = run?.question?.q === q;
       const state = run === undefined ? [] : isLast ? [`its run is ${run.outcome ?? run.phase}`] : ['its run requested approval again'];
-      return [`${id}#${q}`, [answers.join(', ') || 'closed', ...state].join('; ')];
+      return [`${id}#${q}`, [verdicts.join(', ') || 'closed', ...state].join('; ')];
     }),
   );
-  return new Map(told);
+  return new Map(entries);
 }

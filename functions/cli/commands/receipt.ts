@@ -5,12 +5,12 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
 import { type Chain, verifyChain } from '../../../shared/store/receipts/verify-chain.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
-import type { ScopePlace } from '../checkout/release.ts';
+import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { reportAsTyped, type Typed, withFlags } from '../output/next-command.ts';
-import { reportOfRun } from '../runs/run-report.ts';
+import { type HintFlags, reportWithFlags, withFlags } from '../output/next-command.ts';
+import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 import type { View } from './view.ts';
 import { readCommand } from './view.ts';
@@ -21,18 +21,18 @@ export const receiptCommand: CommandHandler<Input<never, 'run'>> = (input, conte
     : readCommand(receiptOfRun)(input, context);
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT, RECEIPT_VERSION */
-export async function receiptOfRun({ store, repository, run, typed }: View): Promise<Answer> {
-  const report = await reportOfRun(store, await findRun(store, repository.id, run ?? ''));
+export async function receiptOfRun({ store, repository, run, flags }: View): Promise<CommandResult> {
+  const report = await loadRunReport(store, await findRun(store, repository.id, run ?? ''));
   const { environment, scope } = report;
   return {
     exit: 0,
     document: { environment, scope, receipt: report },
-    text: (screen) => renderTerminal(reportAsTyped(report, typed), { ...screen, asTyped: (said) => withFlags(said, typed) }),
+    text: (screen) => renderTerminal(reportWithFlags(report, flags), { ...screen, asTyped: (text) => withFlags(text, flags) }),
   };
 }
 
 /** The latest receipt of the scope, with its chain verified. @throws LockkeeperError NOT_FOUND; RECEIPT_CORRUPT, RECEIPT_VERSION. */
-export async function latestReceipt(store: Store, { environment, scope, path }: ScopePlace, typed: Typed): Promise<Answer> {
+export async function latestReceipt(store: Store, { environment, scope, path }: LocatedScope, flags: HintFlags): Promise<CommandResult> {
   const chain = await verifyChain(store.objects, path);
   if (!chain) {
     const message = `No receipt found: nothing has been applied in ${environment}, scope ${scope}.`;
@@ -46,7 +46,7 @@ export async function latestReceipt(store: Store, { environment, scope, path }: 
     ...(problem ? { problem } : {}),
     document: { environment, scope, receipt: latest, chain: { links, holds: chain.broken === undefined } },
     text: (screen) =>
-      `${renderTerminal(reportAsTyped(latest, typed), screen)}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} Verified the chain of ${count(links, 'receipt')}.`}\n`,
+      `${renderTerminal(reportWithFlags(latest, flags), screen)}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} Verified the chain of ${count(links, 'receipt')}.`}\n`,
   };
 }
 

@@ -2,12 +2,12 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { RunAction } from '../backends/backend.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { asSuccess } from '../model/result.ts';
-import type { Typed } from '../output/next-command.ts';
-import { runAnswer } from '../output/run-result.ts';
+import type { HintFlags } from '../output/next-command.ts';
+import { runResult } from '../output/run-result.ts';
 import { planFacts } from '../runs/outcome.ts';
-import { reportOfRun } from '../runs/run-report.ts';
+import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
 
 /** `retry`, `cancel` and `undo`. @throws LockkeeperError NOT_FOUND, USAGE, RUN_NOT_OVER, RUN_OVER, NOT_AN_APPROVER */
@@ -18,14 +18,14 @@ export function runActionCommand(intent: RunAction['intent']): CommandHandler<In
       if (intent !== 'cancel') await writer.resumeRuns();
       const target = await findRun(writer.store, writer.repository.id, input.run);
       const run = await writer.waitForRun(await writer.submit(target, { intent, ...(input.restore && { restore: true }) }));
-      const report = await reportOfRun(writer.store, run);
+      const report = await loadRunReport(writer.store, run);
       const facts = input.stack === undefined ? undefined : await planFacts(writer.store, run);
-      return intent === 'cancel' ? answerOfCancel(report, input) : runAnswer(report, input, facts);
+      return intent === 'cancel' ? cancelResult(report, input) : runResult(report, input, facts);
     });
 }
 
 /** Succeeds if the run was cancelled. A run that ended another way keeps its own exit code. */
-export function answerOfCancel(report: RunReport, flags: Typed): Answer {
-  const result = runAnswer(report, flags);
+export function cancelResult(report: RunReport, flags: HintFlags): CommandResult {
+  const result = runResult(report, flags);
   return report.status === 'cancelled' ? asSuccess(result) : result;
 }

@@ -1,7 +1,7 @@
 import type { Said } from '../../../events/line-command.ts';
-import type { Input, LineCommand, RunCommand } from '../model/input.ts';
-import { ledgerOptions, saidOf } from '../model/input.ts';
-import { lateAnswer, runAnswer } from '../output/run-result.ts';
+import type { Input, LineVerb, RunCommand } from '../model/input.ts';
+import { buildLineCommand, ledgerOptions } from '../model/input.ts';
+import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
 
 type RunInput = Input<never, 'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'yes'>;
@@ -12,12 +12,12 @@ export function runCommand(intent: RunCommand, lineCommand?: Said): CommandHandl
     const { reconcile = false, recreate } = input;
     const options = { reconcile, ...(recreate && { recreate: [...recreate] }), ...ledgerOptions({ ...input, command: intent }) };
     const { report, facts, timeout } = await backend.run({ ...input, intent, options, lineCommand });
-    const result = runAnswer(report, input, facts);
-    return timeout ? lateAnswer(result, timeout) : result;
+    const result = runResult(report, input, facts);
+    return timeout ? withTimeout(result, timeout) : result;
   };
 }
 
 /** `adopt`, `accept`, `reconcile`, `recreate` and `confirm`: an apply with an instruction for one line. */
-export function applyLineCommand(verb: LineCommand): CommandHandler<Input<'line', 'until' | 'reason'>> {
-  return (input, context) => runCommand('apply', saidOf(input, verb))(input, context);
+export function applyLineCommand(verb: LineVerb): CommandHandler<Input<'line', 'until' | 'reason'>> {
+  return (input, context) => runCommand('apply', buildLineCommand(input, verb))(input, context);
 }

@@ -11,12 +11,12 @@ import type { FreezePorts } from '../../../shared/store/freezes/freeze.ts';
 import { latestRuns, latestScans } from '../../../shared/store/runs/latest-runs.ts';
 import { issueKey } from '../../../shared/table/keys.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { type ListedQuestion, listedQuestion, questionsTexts } from '../output/approval-list.ts';
-import { freezesOf, freezeTexts } from '../output/freeze-list.ts';
-import { reportAsTyped, type Typed } from '../output/next-command.ts';
-import { reportOfRun } from '../runs/run-report.ts';
+import { approvalSections, type ListedApproval, toListedApproval } from '../output/approval-list.ts';
+import { freezeRows, listFreezes } from '../output/freeze-list.ts';
+import { type HintFlags, reportWithFlags } from '../output/next-command.ts';
+import { loadRunReport } from '../runs/run-report.ts';
 import type { View } from './view.ts';
 import { readCommand } from './view.ts';
 
@@ -59,18 +59,18 @@ const newestScans = async ({ store, repository }: View): Promise<ListedRun[]> =>
 };
 
 /** Lists pending approvals, freezes, recent runs and the latest drift scans. */
-export async function runs(view: View): Promise<Answer> {
-  const { store, repository, typed } = view;
+export async function runs(view: View): Promise<CommandResult> {
+  const { store, repository, flags } = view;
   const latest = await latestRuns(store, repository.id);
   const listed = latest.map(listedRun);
-  const waits = await waitingTexts(store, latest, typed);
-  const questions = await listedQuestions(store, await listPendingApprovals(store, repository.id));
-  const frozen = await freezesOf(
+  const waits = await waitingRows(store, latest, flags);
+  const questions = await listApprovals(store, await listPendingApprovals(store, repository.id));
+  const frozen = await listFreezes(
     store,
     repository.id,
     [...questions, ...listed].map(({ environment }) => environment),
   );
-  const unshown = issueItemOf(await store.table.get(issueKey(repository.id)))?.problem;
+  const dashboardProblem = issueItemOf(await store.table.get(issueKey(repository.id)))?.problem;
   const scans = await newestScans(view);
   const scanned = scans.length === 0 ? [] : ['', 'Latest drift scans:', ...runRows(scans)];
   return {
@@ -81,51 +81,51 @@ export async function runs(view: View): Promise<Answer> {
       frozen,
       runs: listed,
       ...(scans.length === 0 ? {} : { scans }),
-      ...(unshown ? { dashboard: unshown } : {}),
+      ...(dashboardProblem ? { dashboard: dashboardProblem } : {}),
     },
     text: (screen) =>
       wrapLines(
-        `${[...unshownTexts(unshown), ...questionsTexts(questions, screen, typed), ...freezeTexts(frozen, screen), ...waits, ...rowsOf(listed), ...scanned].join('\n')}\n`,
+        `${[...dashboardProblemRows(dashboardProblem), ...approvalSections(questions, screen, flags), ...freezeRows(frozen, screen), ...waits, ...rowsOf(listed), ...scanned].join('\n')}\n`,
         screen.columns,
       ),
   };
 }
 
 /** A failure to update the dashboard cannot be shown on the dashboard, so it is shown here. */
-const unshownTexts = (problem: IssueItem['problem']): string[] =>
+const dashboardProblemRows = (problem: IssueItem['problem']): string[] =>
   problem === undefined ? [] : [`Updates to the dashboard issue have failed since ${formatUtc(problem.since)}: ${problem.code}. ${codes.ISSUES_OFF.hint}`, ''];
 
 const rowsOf = (listed: readonly ListedRun[]): string[] =>
   listed.length === 0 ? ['No runs yet.'] : ['Recent runs (start in UTC, run, kind, status, scope, commit, plan):', ...runRows(listed)];
 
 /** Adds the blocking freeze, if any, to each pending approval. */
-export const listedQuestions = (store: FreezePorts, open: readonly PendingApproval[]): Promise<ListedQuestion[]> =>
-  Promise.all(open.map(async (one) => listedQuestion(one, await frozenNow(store, one.run))));
+export const listApprovals = (store: FreezePorts, open: readonly PendingApproval[]): Promise<ListedApproval[]> =>
+  Promise.all(open.map(async (one) => toListedApproval(one, await frozenNow(store, one.run))));
 
 /** Lists the manual steps and events that runs are waiting for. Approvals are listed separately. */
-export async function waitingTexts(store: Store, waiting: readonly Run[], typed: Typed): Promise<string[]> {
+export async function waitingRows(store: Store, waiting: readonly Run[], flags: HintFlags): Promise<string[]> {
   const rows = await Promise.all(
     waiting
       .filter(({ phase, report }) => phase === 'waiting' && report !== undefined)
       .map(async (run) => {
-        const { lines } = reportAsTyped(await reportOfRun(store, run), typed);
+        const { lines } = reportWithFlags(await loadRunReport(store, run), flags);
         return lines
           .filter(({ status }) => status === 'waiting')
-          .flatMap((line) => [`  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${awaitedOf(line)}`, ...confirmOf(line)]);
+          .flatMap((line) => [`  run ${run.id.slice(0, 12)}  ${plain(line.id)}: ${waitReason(line)}`, ...confirmCommandRows(line)]);
       }),
   );
   return rows.flat().length === 0 ? [] : ['Waiting:', ...rows.flat(), ''];
 }
 
-const confirmOf = ({ manual }: LineReport): string[] => (manual?.confirm === undefined ? [] : [`      ${plain(manual.confirm)}`]);
+const confirmCommandRows = ({ manual }: LineReport): string[] => (manual?.confirm === undefined ? [] : [`      ${plain(manual.confirm)}`]);
 
-function awaitedOf({ manual, waitingFor, waitingOn }: LineReport): string {
+function waitReason({ manual, waitingFor, waitingOn }: LineReport): string {
   if (manual) return plain(manual.title);
   return plain(waitingFor ?? (waitingOn === undefined ? 'an event' : `line ${waitingOn}`));
 }
 
 /** Keeps the columns of separate lists aligned. */
-const shortestKind = 7;
+const minKindWidth = 7;
 
 /** Formats runs as aligned rows: `2026-01-05 09:00  3f2a9c81e4d0  apply    complete  preview/pr-7     4b7c1e0  9c56cc51b374`. */
 export function runRows(runs: readonly ListedRun[]): string[] {
@@ -138,6 +138,6 @@ export function runRows(runs: readonly ListedRun[]): string[] {
     commit.slice(0, 7),
     ...(digest === undefined ? [] : [digest.slice(0, 12)]),
   ]);
-  const widths = [0, 1, 2, 3, 4].map((at) => Math.min(40, Math.max(at === 2 ? shortestKind : 0, ...rows.map((row) => row[at]?.length ?? 0))));
+  const widths = [0, 1, 2, 3, 4].map((at) => Math.min(40, Math.max(at === 2 ? minKindWidth : 0, ...rows.map((row) => row[at]?.length ?? 0))));
   return rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at] ?? 0) : cell)).join('  '));
 }

@@ -10,26 +10,26 @@ import { isLive, type Lease, readLease } from '../../../shared/store/lease/lease
 import { readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { readRun } from '../../../shared/store/runs/run-store.ts';
-import { declaredIn } from '../checkout/plan-file.ts';
-import type { ScopePlace } from '../checkout/release.ts';
+import { declaredEnvironments } from '../checkout/plan-file.ts';
+import type { LocatedScope } from '../checkout/release.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer, Screen } from '../model/result.ts';
+import type { CommandResult, Screen } from '../model/result.ts';
 import type { Store } from '../model/session.ts';
-import { questionsTexts } from '../output/approval-list.ts';
-import { freezeTexts } from '../output/freeze-list.ts';
-import type { Typed } from '../output/next-command.ts';
-import { openRuns } from '../runs/await-run.ts';
+import { approvalSections } from '../output/approval-list.ts';
+import { freezeRows } from '../output/freeze-list.ts';
+import type { HintFlags } from '../output/next-command.ts';
+import { listActiveRuns } from '../runs/poll-run.ts';
 import type { CommandHandler } from './command.ts';
 import { showPlan } from './plans.ts';
-import { listedQuestions, listedRun, runRows, waitingTexts } from './runs.ts';
+import { listApprovals, listedRun, runRows, waitingRows } from './runs.ts';
 import { readCommand } from './view.ts';
 
 export const showCommand: CommandHandler<Input<never, 'digest' | 'full'>> = (input, context) =>
   input.digest === undefined
-    ? context.backend.readScope(input, ({ store }, scope) => show(store, scope, input, declaredIn(context.cwd, input.plan).declared))
+    ? context.backend.readScope(input, ({ store }, scope) => show(store, scope, input, declaredEnvironments(context.cwd, input.plan).declared))
     : readCommand(showPlan)(input, context);
 
-interface Managed {
+interface ManagedResource {
   readonly line: string;
   readonly resource: string;
   readonly key: string;
@@ -41,42 +41,42 @@ interface Managed {
 }
 
 /** Shows a scope's resources, lease and open runs. @throws LockkeeperError ENV_UNKNOWN if the environment has no state and is not in `declared`. */
-export async function show(store: Store, place: ScopePlace, typed: Typed, declared?: readonly string[]): Promise<Answer> {
-  const [ledger, lease, head, open, asked, frozen] = await Promise.all([
-    readLedger(store.table, place.key),
-    readLease(store, place.key),
-    readHead(store.table, place.key),
-    openRuns(store),
-    listPendingApprovals(store, place.repository.id),
-    readFreeze(store, place.repository.id, place.environment),
+export async function show(store: Store, located: LocatedScope, flags: HintFlags, declared?: readonly string[]): Promise<CommandResult> {
+  const [ledger, lease, head, open, pending, frozen] = await Promise.all([
+    readLedger(store.table, located.key),
+    readLease(store, located.key),
+    readHead(store.table, located.key),
+    listActiveRuns(store),
+    listPendingApprovals(store, located.repository.id),
+    readFreeze(store, located.repository.id, located.environment),
   ]);
-  if (head === undefined && ledger.length === 0) assertEnvironmentDeclared({ environments: declared ?? [place.environment] }, place.environment);
+  if (head === undefined && ledger.length === 0) assertEnvironmentDeclared({ environments: declared ?? [located.environment] }, located.environment);
   const managed = ledger.flatMap((line) => line.entries.map((entry) => managedOf(line, entry)));
   const lock = lease && isLive(lease, store.clock.now()) ? lockOf(lease) : null;
   const waiting = await Promise.all((head?.openRuns ?? []).map((id) => readRun(store.table, id)));
-  const waits = await waitingTexts(
+  const waits = await waitingRows(
     store,
     waiting.filter((run) => run !== undefined),
-    typed,
+    flags,
   );
-  const here = (run: Run) => run.environment === place.environment && run.scope === place.scope && run.repository.id === place.repository.id;
-  const all = [...open.filter(here), ...waiting.filter((run) => run !== undefined)].map(listedRun);
-  const questions = await listedQuestions(
+  const inScope = (run: Run) => run.environment === located.environment && run.scope === located.scope && run.repository.id === located.repository.id;
+  const all = [...open.filter(inScope), ...waiting.filter((run) => run !== undefined)].map(listedRun);
+  const questions = await listApprovals(
     store,
-    asked.filter(({ run }) => here(run)),
+    pending.filter(({ run }) => inScope(run)),
   );
-  const { environment } = place;
+  const { environment } = located;
   return {
     exit: 0,
-    document: { environment, scope: place.scope, managed, lock, openRuns: all, questions, frozen: frozen ?? null, destroyed: head?.tombstone?.at ?? null },
+    document: { environment, scope: located.scope, managed, lock, openRuns: all, questions, frozen: frozen ?? null, destroyed: head?.tombstone?.at ?? null },
     text: (screen) =>
       wrapLines(
         [
-          `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(place.scope)}`,
+          `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(located.scope)}`,
           ...(managed.length > 0 ? ['', ...managedTexts(managed, screen)] : []),
           '',
-          ...questionsTexts(questions, screen, typed),
-          ...freezeTexts(frozen ? [frozen] : [], screen),
+          ...approvalSections(questions, screen, flags),
+          ...freezeRows(frozen ? [frozen] : [], screen),
           ...waits,
           lock
             ? `Run ${lock.holder.slice(0, 12)} holds the lease (acquired ${formatUtc(lock.acquiredAt)}, expires ${formatUtc(lock.expiresAt)}).`
@@ -96,14 +96,14 @@ const lockOf = ({ holder, grantedAt, expiresAt }: Lease) => ({
   expiresAt: new Date(expiresAt).toISOString(),
 });
 
-function managedOf({ line }: LedgerLine, entry: Entry): Managed {
+function managedOf({ line }: LedgerLine, entry: Entry): ManagedResource {
   const origin = isIntent(entry) ? 'being created' : entry.createdBy === 'adopted' ? 'adopted' : 'created';
   const { adapter, op, key, label, id = null, cleanAt = null } = entry;
   return { line, resource: `${adapter}.${op}`, key, id, label, origin, orphan: entry.orphan === true, cleanAt };
 }
 
 /** Groups the resources by line. */
-function managedTexts(managed: readonly Managed[], { paint }: Screen): string[] {
+function managedTexts(managed: readonly ManagedResource[], { paint }: Screen): string[] {
   const width = Math.min(40, Math.max(0, ...managed.map(({ line }) => plain(line).length)));
   const lines = Map.groupBy(managed, ({ line }) => line);
   return [...lines].flatMap(([line, entries]) => [

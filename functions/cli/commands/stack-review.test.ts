@@ -20,8 +20,8 @@ import type { CommandName } from '../command-table.ts';
 import { commandTable } from '../command-table.ts';
 import type { Invocation } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';
-import type { LastingSession } from '../model/session.ts';
-import { untilRest } from '../runs/await-run.ts';
+import type { RecoverableSession } from '../model/session.ts';
+import { pollRun } from '../runs/poll-run.ts';
 import type { CommandContext, CommandHandler } from './command.ts';
 
 async function cli({ bench }: StackBench, { repository }: Run, ...argv: string[]): Promise<string> {
@@ -30,8 +30,8 @@ async function cli({ bench }: StackBench, { repository }: Run, ...argv: string[]
   const { invocation } = parsed;
   const handler = (await commandTable[invocation.command as CommandName].load()) as CommandHandler<Invocation>;
   const backend: Pick<Backend, 'read'> = { read: (use) => use({ store: bench.world(), repository }) };
-  const answered = await handler(invocation, { backend, cwd: '/' } as CommandContext);
-  return answered.text({ paint: painter(false), colour: false, width: 100 });
+  const result = await handler(invocation, { backend, cwd: '/' } as CommandContext);
+  return result.text({ paint: painter(false), colour: false, width: 100 });
 }
 
 const everythingStored = ({ bench }: StackBench): string =>
@@ -50,7 +50,7 @@ async function deliverUntil({ bench }: StackBench, reached: () => boolean): Prom
 }
 
 /** Runs a scenario normally, then with a crash and a lost response at each write that matches `written`. */
-async function withFaults(written: RegExp, story: (self: StackBench) => Promise<void>): Promise<void> {
+async function withFaults(written: RegExp, scenario: (self: StackBench) => Promise<void>): Promise<void> {
   const first = openStackBench();
   const { memory, bucket, fates } = first.bench;
   const calls: number[] = [];
@@ -62,13 +62,13 @@ async function withFaults(written: RegExp, story: (self: StackBench) => Promise<
     };
   Object.assign(memory.table, { write: watched(memory.table.write) });
   Object.assign(bucket.objects, { put: watched(bucket.objects.put) });
-  await story(first);
+  await scenario(first);
   expect(calls.length).toBeGreaterThan(1);
   for (const at of calls) {
     for (const fate of ['before', 'after', 'lost'] as const) {
       const self = openStackBench();
       self.bench.fates.plan(at, fate);
-      await story(self);
+      await scenario(self);
       expect(self.bench.fates.met()).toMatch(written);
     }
   }
@@ -202,9 +202,9 @@ test('the check and the terminal name the lock’s holder while the line waits, 
   expect(everythingStored(self)).not.toContain('CANARY');
 
   const seen = new AbortController();
-  const sessions = { current: () => ({ store: bench.world() }) } as unknown as LastingSession;
+  const sessions = { current: () => ({ store: bench.world() }) } as unknown as RecoverableSession;
   await expect(
-    untilRest(sessions, id, { progress: { show: (step) => seen.abort(step), clear: () => undefined }, signal: seen.signal, everyMs: 0 }),
+    pollRun(sessions, id, { progress: { show: (step) => seen.abort(step), clear: () => undefined }, signal: seen.signal, everyMs: 0 }),
   ).rejects.toThrow(Interrupted);
   expect(seen.signal.reason).toContain('Line net is waiting: the state lock is held by ada');
 

@@ -5,8 +5,8 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { findUnsavedState } from '../../../shared/store/tool-jobs/unsaved-state.ts';
 import type { Input } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
-import { readSealed } from '../output/tool-text.ts';
+import type { CommandResult } from '../model/result.ts';
+import { readEncrypted } from '../output/tool-text.ts';
 import type { CommandHandler } from './command.ts';
 import type { View } from './view.ts';
 import { readCommand } from './view.ts';
@@ -19,9 +19,9 @@ export const unsavedStateCommand: CommandHandler<Input<'run' | 'other' | 'output
  *
  * @throws LockkeeperError NOT_FOUND, USAGE, SEAL_UNREADABLE.
  */
-export async function unsavedState({ store, repository, run: wanted = '', other: line = '', output: file = '' }: View): Promise<Answer> {
+export async function unsavedState({ store, repository, run: wanted = '', other: line = '', output: file = '' }: View): Promise<CommandResult> {
   const run = await findRun(store, repository.id, wanted);
-  const packed = await readSealed(store, await findUnsavedState(store.table, run.id, line));
+  const packed = await readEncrypted(store, await findUnsavedState(store.table, run.id, line));
   if (packed === undefined) {
     const id = run.id.slice(0, 12);
     const hint = `A state is kept for 90 days, and only if the tool could not save it. See what the run did with \`lockkeeper log ${id}\`.`;

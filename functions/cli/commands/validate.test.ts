@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import type { Invocation } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { validate } from './validate.ts';
 
 const plan = `version: 1
@@ -20,34 +20,34 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(cwd, { recursive: true }));
 
-const asked = (): Answer => validate({ plan: 'release.plan.yaml' } as Invocation, { cwd });
-const said = (answer: Answer): string => answer.text({ paint: painter(false), colour: false, width: 100 });
+const run = (): CommandResult => validate({ plan: 'release.plan.yaml' } as Invocation, { cwd });
+const render = (result: CommandResult): string => result.text({ paint: painter(false), colour: false, width: 100 });
 const policy = (text: string, name = 'lockkeeper.yaml') => writeFileSync(join(cwd, name), text);
 
 describe('lockkeeper validate', () => {
   it('does not mention a policy if there is none', () => {
-    expect(asked()).toMatchObject({ exit: 0 });
-    expect(said(asked())).not.toContain('lockkeeper.yaml');
+    expect(run()).toMatchObject({ exit: 0 });
+    expect(render(run())).not.toContain('lockkeeper.yaml');
   });
 
   it('accepts a valid policy', () => {
     policy('version: 1\n');
-    expect(asked()).toMatchObject({ exit: 0, document: { policy: 'lockkeeper.yaml', problems: [], warnings: [] } });
-    expect(said(asked())).toContain('= lockkeeper.yaml is valid.\n');
+    expect(run()).toMatchObject({ exit: 0, document: { policy: 'lockkeeper.yaml', problems: [], warnings: [] } });
+    expect(render(run())).toContain('= lockkeeper.yaml is valid.\n');
   });
 
   it('reports a policy error with its position', () => {
     policy('version: 1\nevents:\n  push: [prodction]\n');
-    const answer = asked();
-    expect(answer).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', at: { file: 'lockkeeper.yaml', line: 3, column: 10 } } });
-    expect(said(answer)).toContain('lockkeeper.yaml:3:10 POLICY_INVALID');
-    expect(said(answer)).toMatch(/\n1 error in lockkeeper\.yaml\.\n$/);
+    const result = run();
+    expect(result).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', at: { file: 'lockkeeper.yaml', line: 3, column: 10 } } });
+    expect(render(result)).toContain('lockkeeper.yaml:3:10 POLICY_INVALID');
+    expect(render(result)).toMatch(/\n1 error in lockkeeper\.yaml\.\n$/);
   });
 
   it('reports the errors of both files together', () => {
     policy('version: 2\n');
     writeFileSync(join(cwd, 'release.plan.yaml'), plan.replace('neon, op', 'neom, op'));
-    expect(said(asked())).toMatch(/\n1 error in release\.plan\.yaml, 1 error in lockkeeper\.yaml\.\n$/);
+    expect(render(run())).toMatch(/\n1 error in release\.plan\.yaml, 1 error in lockkeeper\.yaml\.\n$/);
   });
 
   it.each([
@@ -55,20 +55,20 @@ describe('lockkeeper validate', () => {
     ['unused approvers', 'approvers: [{ github: ada }]', 'has no effect because `staging` is not protected'],
   ])('warns of %s', (_, line, says) => {
     policy(`version: 1\nenvironments:\n  staging:\n    ${line}\n`);
-    const answer = asked();
-    expect(answer.exit).toBe(0);
-    expect(answer.document).toMatchObject({ warnings: [{ code: 'POLICY_DOUBTFUL', at: { line: 4 } }] });
-    expect(said(answer)).toContain(says);
+    const result = run();
+    expect(result.exit).toBe(0);
+    expect(result.document).toMatchObject({ warnings: [{ code: 'POLICY_DOUBTFUL', at: { line: 4 } }] });
+    expect(render(result)).toContain(says);
   });
 
   it('warns about unknown attributes and lines', () => {
     policy(
       'version: 1\nenvironments:\n  preview:\n    drift: { show: ["vercel.evn#values.A", "aws_instance#tags"], ignore: [{ line: variabels, reason: r }], lines: [dbb] }\n',
     );
-    const answer = asked();
-    expect(answer.exit).toBe(0);
-    const said = (answer.document['warnings'] as { message: string }[]).map(({ message }) => message);
-    expect(said).toEqual([
+    const result = run();
+    expect(result.exit).toBe(0);
+    const render = (result.document['warnings'] as { message: string }[]).map(({ message }) => message);
+    expect(render).toEqual([
       expect.stringMatching(/unknown resource type `vercel.evn`.*did you mean `vercel.env`/),
       expect.stringMatching(/`drift.lines` for preview refers to `dbb`, which is not a line in that environment/),
       expect.stringMatching(/`drift.ignore` for preview refers to `variabels`/),
@@ -77,8 +77,8 @@ describe('lockkeeper validate', () => {
 
   it('rejects a misnamed policy file, and one that is a folder', () => {
     policy('version: 1\n', 'lockkeeper.yml');
-    expect(asked()).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', message: expect.stringContaining('rename it') } });
+    expect(run()).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', message: expect.stringContaining('rename it') } });
     mkdirSync(join(cwd, 'lockkeeper.yaml'));
-    expect(asked()).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', message: expect.stringContaining('cannot be read') } });
+    expect(run()).toMatchObject({ exit: 2, problem: { code: 'POLICY_INVALID', message: expect.stringContaining('cannot be read') } });
   });
 });

@@ -9,13 +9,13 @@ import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
-import { policyFileIn } from '../checkout/policy-file.ts';
-import type { Surroundings } from '../model/context.ts';
+import { readPolicyFile } from '../checkout/policy-file.ts';
+import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import { findingsText } from '../output/problem-text.ts';
 
-interface Checked {
+interface EnvironmentSummary {
   readonly name: string;
   readonly lines: number;
 }
@@ -24,35 +24,35 @@ interface Checked {
  * Validates the plan file for `--env`, or for every declared environment. Also validates lockkeeper.yaml, because an invalid policy blocks all
  * runs once merged. Reads only those two files.
  */
-export function validate(invocation: Selector, { cwd }: Pick<Surroundings, 'cwd'>): Answer {
-  const read = readPlan(readPlanBytes(cwd, invocation.plan), invocation.plan, registry);
-  const { environments, problems: mistakes } = read.plan ? judged(read.plan, invocation) : { environments: [], problems: read.problems };
-  const policy = policyFileIn(cwd);
-  const problems = [...mistakes, ...(policy?.problems ?? [])];
+export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): CommandResult {
+  const read = readPlan(readPlanBytes(cwd, input.plan), input.plan, registry);
+  const { environments, problems: planErrors } = read.plan ? validateEnvironments(read.plan, input) : { environments: [], problems: read.problems };
+  const policy = readPolicyFile(cwd);
+  const problems = [...planErrors, ...(policy?.problems ?? [])];
   const warnings = [
     ...read.warnings,
     ...(policy?.warnings ?? []),
-    ...(read.plan && policy?.policy ? unknownThere(read.plan, policy.policy, environments) : []),
+    ...(read.plan && policy?.policy ? unknownPolicyLines(read.plan, policy.policy, environments) : []),
   ];
   const [problem] = problems;
   return {
     exit: problem ? 2 : 0,
     ...(problem ? { problem } : {}),
-    document: { file: invocation.plan, environments, problems, warnings, ...(policy === undefined ? {} : { policy: policyPath }) },
+    document: { file: input.plan, environments, problems, warnings, ...(policy === undefined ? {} : { policy: policyPath }) },
     text: (screen) => {
       const findings = findingsText([...problems, ...warnings], screen);
       if (problem) {
-        const places = [mistakesIn(mistakes, invocation.plan), mistakesIn(policy?.problems ?? [], policyPath)].filter((place) => place !== undefined);
+        const places = [errorCount(planErrors, input.plan), errorCount(policy?.problems ?? [], policyPath)].filter((place) => place !== undefined);
         return `${findings}${places.join(', ')}.\n`;
       }
       const where = environments.map(({ name, lines }) => `${plain(name)} (${count(lines, 'line')})`).join(', ');
-      return `${findings}${screen.paint('done', '=')} ${plain(invocation.plan)} is valid: ${where}.\n${policy ? `${screen.paint('done', '=')} ${policyPath} is valid.\n` : ''}`;
+      return `${findings}${screen.paint('done', '=')} ${plain(input.plan)} is valid: ${where}.\n${policy ? `${screen.paint('done', '=')} ${policyPath} is valid.\n` : ''}`;
     },
   };
 }
 
 /** Warns about lines that the policy names but the plan lacks. */
-const unknownThere = ({ lines }: Plan, policy: Policy, environments: readonly Checked[]): Problem[] =>
+const unknownPolicyLines = ({ lines }: Plan, policy: Policy, environments: readonly EnvironmentSummary[]): Problem[] =>
   environments.flatMap(({ name }) =>
     unknownLineWarnings(
       policy,
@@ -61,15 +61,15 @@ const unknownThere = ({ lines }: Plan, policy: Policy, environments: readonly Ch
     ),
   );
 
-const mistakesIn = ({ length }: readonly Problem[], file: string): string | undefined =>
+const errorCount = ({ length }: readonly Problem[], file: string): string | undefined =>
   length === 0 ? undefined : `${count(length, 'error')} in ${plain(file)}`;
 
-function judged(plan: Plan, invocation: Selector): { environments: Checked[]; problems: Problem[] } {
-  const environments: Checked[] = [];
+function validateEnvironments(plan: Plan, input: Selector): { environments: EnvironmentSummary[]; problems: Problem[] } {
+  const environments: EnvironmentSummary[] = [];
   const problems = new Map<string, Problem>();
-  for (const name of invocation.env === undefined ? plan.environments : [invocation.env]) {
+  for (const name of input.env === undefined ? plan.environments : [input.env]) {
     try {
-      environments.push({ name, lines: activateLines(plan, anyRelease(name, invocation), registry).length });
+      environments.push({ name, lines: activateLines(plan, placeholderRelease(name, input), registry).length });
     } catch (error) {
       const all = problemOf(error).details?.['problems'] as readonly Problem[] | undefined;
       for (const problem of all ?? [problemOf(error)]) problems.set(JSON.stringify([problem.code, problem.message, problem.at]), problem);
@@ -79,6 +79,6 @@ function judged(plan: Plan, invocation: Selector): { environments: Checked[]; pr
 }
 
 /** Gives every `ctx` variable a value, so that a plan for pull requests can be validated anywhere. */
-function anyRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Selector): ReleaseContext {
+function placeholderRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Selector): ReleaseContext {
   return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
 }

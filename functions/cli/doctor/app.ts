@@ -2,13 +2,13 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { AppDescription, GithubApp, HookDescription, Installation } from '../../../shared/platform/github/app.ts';
 import { appEvents, appPermissions, covers, organizationPermissions } from '../../../shared/platform/github/app-permissions.ts';
 import type { Delivery } from '../../../shared/ports/code-host.ts';
-import { type Finding, fine, noted, wrong } from './finding.ts';
-import { entriesOf } from './stack.ts';
+import { entriesOf } from './cloudformation.ts';
+import { type Finding, failure, passed, warning } from './finding.ts';
 
 const settings = 'the GitHub App’s settings';
 
 /** `list` is the repository allow-list. */
-export interface Served {
+export interface AppExpectations {
   readonly webhookUrl: string;
   readonly list: string;
   /** Epoch ms. */
@@ -18,14 +18,14 @@ export interface Served {
 const DAY_MS = 86_400_000;
 
 /** Checks the GitHub App's credentials, permissions, events, webhook, installations and recent deliveries. */
-export async function appFindings(app: GithubApp, { webhookUrl, list, now }: Served): Promise<Finding[]> {
+export async function appFindings(app: GithubApp, { webhookUrl, list, now }: AppExpectations): Promise<Finding[]> {
   let known: AppDescription;
   try {
     known = await app.describe();
   } catch (error) {
     if (!isRefusal(error)) throw error;
     return [
-      wrong(
+      failure(
         'GitHub App',
         'GitHub rejected the App id or private key',
         `Generate a new private key in ${settings} and put it into the secret, with the App’s id.`,
@@ -34,7 +34,7 @@ export async function appFindings(app: GithubApp, { webhookUrl, list, now }: Ser
   }
   const installations = await app.installations();
   return [
-    fine('GitHub App', `authenticated as ${known.slug}`),
+    passed('GitHub App', `authenticated as ${known.slug}`),
     permissionFinding(known),
     eventFinding(known),
     hookFinding(await app.hook(), webhookUrl),
@@ -57,25 +57,25 @@ function mergeQueueFindings(app: AppDescription, installations: readonly Install
     covers(permissions['merge_queues'], 'read') && events.includes('merge_group');
   if (!ready(app))
     return [
-      noted(
+      warning(
         check,
         `the App does not receive merge_group: ${effect}`,
         `In ${settings}, Permissions & events, set Merge queues to read-only, then subscribe to Merge group.`,
       ),
     ];
-  const behind = installations.filter((one) => !ready(one)).map(named);
-  return behind.length === 0 ? [] : [noted(check, `not accepted by ${behind.join(', ')}: ${effect}`, 'Ask the owner to accept the new permissions.')];
+  const behind = installations.filter((one) => !ready(one)).map(accountName);
+  return behind.length === 0 ? [] : [warning(check, `not accepted by ${behind.join(', ')}: ${effect}`, 'Ask the owner to accept the new permissions.')];
 }
 
-const lacking = (granted: Readonly<Record<string, string>>, none: readonly string[] = []): string[] =>
+const missingPermissions = (granted: Readonly<Record<string, string>>, none: readonly string[] = []): string[] =>
   requiredPermissions.flatMap(([name, access]) => (none.includes(name) || covers(granted[name], access) ? [] : [`${name}: ${access}`]));
 
-const unheard = (events: readonly string[]): string[] => requiredEvents.filter((event) => !events.includes(event));
+const missingEvents = (events: readonly string[]): string[] => requiredEvents.filter((event) => !events.includes(event));
 
 function permissionFinding({ permissions }: AppDescription): Finding {
-  const missing = lacking(permissions);
-  if (missing.length === 0) return fine('GitHub App permissions', requiredPermissions.map(([name, access]) => `${name}: ${access}`).join(', '));
-  return wrong(
+  const missing = missingPermissions(permissions);
+  if (missing.length === 0) return passed('GitHub App permissions', requiredPermissions.map(([name, access]) => `${name}: ${access}`).join(', '));
+  return failure(
     'GitHub App permissions',
     `missing: ${missing.join(', ')}`,
     `Add them in ${settings}, Permissions & events; each owner then has to accept them.`,
@@ -83,45 +83,45 @@ function permissionFinding({ permissions }: AppDescription): Finding {
 }
 
 function eventFinding({ events }: AppDescription): Finding {
-  const missing = unheard(events);
-  if (missing.length === 0) return fine('GitHub App events', requiredEvents.join(', '));
-  return wrong('GitHub App events', `missing: ${missing.join(', ')}`, `Subscribe to them in ${settings}, Permissions & events.`);
+  const missing = missingEvents(events);
+  if (missing.length === 0) return passed('GitHub App events', requiredEvents.join(', '));
+  return failure('GitHub App events', `missing: ${missing.join(', ')}`, `Subscribe to them in ${settings}, Permissions & events.`);
 }
 
 function hookFinding({ url, content_type: type, insecure_ssl: insecure, secret }: HookDescription, webhookUrl: string): Finding {
   const check = 'GitHub App webhook';
-  if (url !== webhookUrl) return wrong(check, url ? `GitHub sends to ${url}` : 'no URL is set', `Set the webhook’s URL to ${webhookUrl} in ${settings}.`);
-  if (type !== 'json') return wrong(check, `its content type is ${type ?? 'not set'}`, `Set it to application/json in ${settings}.`);
-  if (!secret) return wrong(check, 'no secret is set', `Copy Lockkeeper’s webhook secret into ${settings}.`);
-  if (insecure !== '0') return wrong(check, 'SSL verification is off', `Turn it on in ${settings}.`);
-  return fine(check, 'GitHub sends signed JSON to this installation');
+  if (url !== webhookUrl) return failure(check, url ? `GitHub sends to ${url}` : 'no URL is set', `Set the webhook’s URL to ${webhookUrl} in ${settings}.`);
+  if (type !== 'json') return failure(check, `its content type is ${type ?? 'not set'}`, `Set it to application/json in ${settings}.`);
+  if (!secret) return failure(check, 'no secret is set', `Copy Lockkeeper’s webhook secret into ${settings}.`);
+  if (insecure !== '0') return failure(check, 'SSL verification is off', `Turn it on in ${settings}.`);
+  return passed(check, 'GitHub sends signed JSON to this installation');
 }
 
 /** New App permissions take effect only after each account's owner accepts them. */
 function installationFindings(installations: readonly Installation[], known: AppDescription, list: string): Finding[] {
   const found = installationFinding(installations, known);
-  return found.ok ? [found, servedFinding(installations.map(named), list)] : [found];
+  return found.ok ? [found, allowListFinding(installations.map(accountName), list)] : [found];
 }
 
-const named = (one: Installation): string => one.account?.login ?? 'an unnamed account';
+const accountName = (one: Installation): string => one.account?.login ?? 'an unnamed account';
 
 /** Compares the allow-list with the App's installations by owner, because GitHub's list does not include their repositories. */
-function servedFinding(installed: readonly string[], list: string): Finding {
+function allowListFinding(installed: readonly string[], list: string): Finding {
   const check = 'GitHub App and Repositories';
   const entries = entriesOf(list);
   const owners = [...new Set(entries.filter((entry) => entry.includes('/')).map((entry) => entry.split('/')[0]?.toLowerCase() ?? ''))];
   const logins = installed.map((login) => login.toLowerCase());
   const absent = owners.filter((owner) => !logins.includes(owner));
   if (absent.length > 0)
-    return wrong(
+    return failure(
       check,
       `the allow-list includes ${absent.join(', ')}, where the App is not installed`,
       'Install the App there, or correct the Repositories parameter.',
     );
   const open = entries.some((entry) => entry === '*' || /^\d+$/.test(entry));
   const unserved = open ? [] : installed.filter((login) => !owners.includes(login.toLowerCase()));
-  if (unserved.length === 0) return fine(check, 'every owner on the allow-list has installed the App');
-  return noted(
+  if (unserved.length === 0) return passed(check, 'every owner on the allow-list has installed the App');
+  return warning(
     check,
     `installed by ${unserved.join(', ')}, whose webhooks get a 403 because they are not on the allow-list`,
     'To allow them, add them to the Repositories parameter.',
@@ -132,15 +132,15 @@ function servedFinding(installed: readonly string[], list: string): Finding {
 function deliveryFinding(deliveries: readonly Delivery[]): Finding {
   const check = 'GitHub App deliveries';
   const [newest] = deliveries;
-  if (newest === undefined) return fine(check, 'no deliveries in the last 24 hours');
-  const failed = deliveries.filter(({ status }) => !isTaken(status));
+  if (newest === undefined) return passed(check, 'no deliveries in the last 24 hours');
+  const failed = deliveries.filter(({ status }) => !isAccepted(status));
   const counted = `${failed.length} of ${deliveries.length} failed in the last 24 hours`;
-  if (!isTaken(newest.status)) return wrong(check, `${counted}; the latest got ${newest.status || 'no response'}`, remedyOf(newest.status));
-  if (failed.length === 0) return fine(check, `${deliveries.length} in the last 24 hours, all accepted`);
-  return noted(check, `${counted}; the latest succeeded`, 'No action needed: Lockkeeper requests redelivery automatically.');
+  if (!isAccepted(newest.status)) return failure(check, `${counted}; the latest got ${newest.status || 'no response'}`, remedyOf(newest.status));
+  if (failed.length === 0) return passed(check, `${deliveries.length} in the last 24 hours, all accepted`);
+  return warning(check, `${counted}; the latest succeeded`, 'No action needed: Lockkeeper requests redelivery automatically.');
 }
 
-const isTaken = (status: number): boolean => status >= 200 && status < 300;
+const isAccepted = (status: number): boolean => status >= 200 && status < 300;
 
 function remedyOf(status: number): string {
   if (status === 401) return `The webhook secrets differ. Copy Lockkeeper’s webhook secret into ${settings} again.`;
@@ -151,13 +151,14 @@ function remedyOf(status: number): string {
 function installationFinding(installations: readonly Installation[], known: AppDescription): Finding {
   const check = 'GitHub App installations';
   if (installations.length === 0)
-    return wrong(check, 'the App is not installed on any account', `Install ${known.slug} on the repositories that will use Lockkeeper.`);
+    return failure(check, 'the App is not installed on any account', `Install ${known.slug} on the repositories that will use Lockkeeper.`);
   const suspended = installations.filter((one) => one.suspended_at);
-  if (suspended.length > 0) return wrong(check, `suspended by ${suspended.map(named).join(', ')}`, 'Ask its owner to lift the suspension.');
+  if (suspended.length > 0) return failure(check, `suspended by ${suspended.map(accountName).join(', ')}`, 'Ask its owner to lift the suspension.');
   const behind = installations.filter(
-    (one) => lacking(one.permissions, one.account?.type === 'User' ? organizationPermissions : []).length > 0 || unheard(one.events).length > 0,
+    (one) =>
+      missingPermissions(one.permissions, one.account?.type === 'User' ? organizationPermissions : []).length > 0 || missingEvents(one.events).length > 0,
   );
   if (behind.length > 0)
-    return wrong(check, `${behind.map(named).join(', ')} has not accepted every permission`, 'Ask its owner to accept the new permissions.');
-  return fine(check, installations.map(named).join(', '));
+    return failure(check, `${behind.map(accountName).join(', ')} has not accepted every permission`, 'Ask its owner to accept the new permissions.');
+  return passed(check, installations.map(accountName).join(', '));
 }

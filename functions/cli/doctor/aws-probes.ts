@@ -15,13 +15,13 @@ import { githubSend } from '../../../shared/platform/github/send.ts';
 import { secretText } from '../../../shared/platform/secrets/secrets-manager.ts';
 import { SLACK_API_URL, slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
-import { callersSettings } from '../backends/remote/outputs.ts';
+import { awsClientSettings } from '../backends/remote/outputs.ts';
 import { webhookAddress } from '../backends/remote/webhook-address.ts';
 import { readBuildQuota } from './build-quota.ts';
 import type { Probes } from './probes.ts';
 
 /** Matches GitHub's webhook delivery timeout. */
-const KNOCK_TIMEOUT_MS = 10_000;
+const PING_TIMEOUT_MS = 10_000;
 
 export interface AwsProbes extends Probes {
   close(): void;
@@ -29,7 +29,7 @@ export interface AwsProbes extends Probes {
 
 /** Creates the probes with the caller's AWS credentials and region. Every secret they read is registered for masking. */
 export function awsProbes(environment: Environment, redactor: Redactor): AwsProbes {
-  const settings = callersSettings(environment);
+  const settings = awsClientSettings(environment);
   const clients = {
     formation: new CloudFormationClient(settings),
     builds: new CodeBuildClient(settings),
@@ -54,7 +54,7 @@ export function awsProbes(environment: Environment, redactor: Redactor): AwsProb
     projects: async (names) => ((await clients.builds.send(new BatchGetProjectsCommand({ names: [...names] }))).projects ?? []).map(({ name }) => String(name)),
     secretNames: (prefix) => secretNames(clients.secrets, prefix),
     iamDetails: () => iamDetails(clients.iam),
-    knock: (url) => knock(webhookAddress(url, environment['AWS_ENDPOINT_URL'])),
+    ping: (url) => ping(webhookAddress(url, environment['AWS_ENDPOINT_URL'])),
     app: (key) => githubApp(key, send),
     slackTeam: (botToken) => slackChat({ baseUrl: environment['SLACK_API_URL'] || SLACK_API_URL, botToken, clock: systemClock, redact: redactor.mask }).team(),
     close: () => {
@@ -124,9 +124,9 @@ async function iamDetails(client: IAMClient): ReturnType<Probes['iamDetails']> {
   return pages;
 }
 
-async function knock(url: string): Promise<number> {
+async function ping(url: string): Promise<number> {
   const headers = { 'content-type': 'application/json', 'x-github-event': 'ping' };
-  const answer = await fetch(url, { method: 'POST', headers, body: '{}', signal: AbortSignal.timeout(KNOCK_TIMEOUT_MS) });
-  await answer.arrayBuffer();
-  return answer.status;
+  const response = await fetch(url, { method: 'POST', headers, body: '{}', signal: AbortSignal.timeout(PING_TIMEOUT_MS) });
+  await response.arrayBuffer();
+  return response.status;
 }

@@ -7,6 +7,6 @@ export interface Finding {
   readonly remedy?: string;
 }
 
-export const fine = (check: string, says: string): Finding => ({ check, ok: true, says });
-export const noted = (check: string, says: string, remedy: string): Finding => ({ check, ok: true, says, remedy });
-export const wrong = (check: string, says: string, remedy: string): Finding => ({ check, ok: false, says, remedy });
+export const passed = (check: string, says: string): Finding => ({ check, ok: true, says });
+export const warning = (check: string, says: string, remedy: string): Finding => ({ check, ok: true, says, remedy });
+export const failure = (check: string, says: string, remedy: string): Finding => ({ check, ok: false, says, remedy });

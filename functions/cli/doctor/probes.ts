@@ -10,7 +10,7 @@ export interface StackDescription {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-export interface Depth {
+export interface QueueDepth {
   readonly visible: number;
   readonly inFlight: number;
 }
@@ -21,7 +21,7 @@ export interface Probes {
   /** `ENABLED` or `DISABLED`, or undefined if the schedule does not exist. */
   scheduleState(name: string): Promise<string | undefined>;
   secret(id: string): Promise<Resolution>;
-  depth(queueUrl: string): Promise<Depth>;
+  depth(queueUrl: string): Promise<QueueDepth>;
   /** The state of the queue's event source mapping, such as `Enabled`, or undefined if it has none. */
   mappingState(queueUrl: string): Promise<string | undefined>;
   /** Counts confirmed subscriptions. */
@@ -37,7 +37,7 @@ export interface Probes {
   /** The account's users, groups, roles and customer managed policies, page by page. */
   iamDetails(): Promise<readonly GetAccountAuthorizationDetailsResponse[]>;
   /** Posts an unsigned `ping` and returns the HTTP status. */
-  knock(webhookUrl: string): Promise<number>;
+  ping(webhookUrl: string): Promise<number>;
   app(key: AppKey): GithubApp;
   /** The workspace that a bot token belongs to. */
   slackTeam(botToken: string): Promise<string>;

@@ -1,4 +1,4 @@
-import { type Finding, fine, wrong } from './finding.ts';
+import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
 
 const sections = { control: 'dead-control-steps', lines: 'dead-lines' } as const;
@@ -15,21 +15,21 @@ export async function queueFindings(
     [`${queue} queue`, await probes.mappingState(live)],
     [`dead letters of ${queue}`, await probes.mappingState(dead)],
   ] as const;
-  const unread = states.filter(([, state]) => !isRead(state)).map(([check, state]) => unreadFinding(check, state));
-  return unread.length > 0 ? unread : [deadFinding(queue, await probes.depth(dead))];
+  const disabled = states.filter(([, state]) => !isEnabled(state)).map(([check, state]) => disabledFinding(check, state));
+  return disabled.length > 0 ? disabled : [deadLetterFinding(queue, await probes.depth(dead))];
 }
 
 /** Transitional states count as enabled. */
-const isRead = (state: string | undefined): boolean => ['Enabled', 'Enabling', 'Creating', 'Updating'].includes(state ?? '');
+const isEnabled = (state: string | undefined): boolean => ['Enabled', 'Enabling', 'Creating', 'Updating'].includes(state ?? '');
 
-function unreadFinding(check: string, state: string | undefined): Finding {
-  if (state === undefined) return wrong(check, 'the queue has no event source mapping', 'Deploy this version: `npx cdk deploy`.');
+function disabledFinding(check: string, state: string | undefined): Finding {
+  if (state === undefined) return failure(check, 'the queue has no event source mapping', 'Deploy this version: `npx cdk deploy`.');
   const remedy = 'Enable it: `aws lambda list-event-source-mappings`, then `aws lambda update-event-source-mapping --uuid … --enabled`.';
-  return wrong(check, `the event source mapping is ${state.toLowerCase()}`, remedy);
+  return failure(check, `the event source mapping is ${state.toLowerCase()}`, remedy);
 }
 
-function deadFinding(queue: 'control' | 'lines', { visible, inFlight }: Awaited<ReturnType<Probes['depth']>>): Finding {
+function deadLetterFinding(queue: 'control' | 'lines', { visible, inFlight }: Awaited<ReturnType<Probes['depth']>>): Finding {
   const count = visible + inFlight;
-  if (count === 0) return fine(`${queue} queue`, 'consumer enabled; no dead letters');
-  return wrong(`${queue} queue`, `${count} dead ${count === 1 ? 'letter' : 'letters'}`, `See docs/guides/runbook.md, section ${sections[queue]}.`);
+  if (count === 0) return passed(`${queue} queue`, 'consumer enabled; no dead letters');
+  return failure(`${queue} queue`, `${count} dead ${count === 1 ? 'letter' : 'letters'}`, `See docs/guides/runbook.md, section ${sections[queue]}.`);
 }

@@ -1,10 +1,10 @@
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import type { Finding } from './finding.ts';
 
 /** Lists each finding with its remedy. Exits with 1 if any check failed. */
-export function reportOfFindings(stack: string, findings: readonly Finding[]): Answer {
+export function doctorResult(stack: string, findings: readonly Finding[]): CommandResult {
   const missing = findings.filter(({ ok }) => !ok);
   const message = `${missing.length} of ${findings.length} checks failed for installation ${stack}.`;
   return {
@@ -14,8 +14,8 @@ export function reportOfFindings(stack: string, findings: readonly Finding[]): A
     text: ({ paint }) => {
       const width = Math.max(...findings.map(({ check }) => check.length));
       const rows = findings.map(({ check, ok, says, remedy }) => {
-        const word = ok ? (remedy === undefined ? paint('done', 'ok     ') : paint('same', 'note   ')) : paint('bad', 'missing');
-        const first = `${word}  ${plain(check).padEnd(width)}  ${plain(says)}\n`;
+        const label = ok ? (remedy === undefined ? paint('done', 'ok     ') : paint('same', 'note   ')) : paint('bad', 'missing');
+        const first = `${label}  ${plain(check).padEnd(width)}  ${plain(says)}\n`;
         return remedy === undefined ? first : `${first}         ${' '.repeat(width)}  ${paint('same', plain(remedy))}\n`;
       });
       const notes = findings.filter(({ ok, remedy }) => ok && remedy !== undefined).length;

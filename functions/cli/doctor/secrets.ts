@@ -2,7 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import type { AppKey } from '../../../shared/platform/github/as-app.ts';
 import { fingerprintKey } from '../../../shared/secrets/keys.ts';
 import type { Resolution } from '../../../shared/secrets/source.ts';
-import { type Finding, fine, wrong } from './finding.ts';
+import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
 
 /** `app` is the only secret value returned. It is set if valid, for the GitHub checks. */
@@ -11,7 +11,7 @@ export interface SecretFindings {
   readonly app?: AppKey;
 }
 
-const shortest = 20;
+const minWebhookSecretLength = 20;
 
 /** Checks that the installation's own secrets exist and have the right format. */
 export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Readonly<Record<string, string>>): Promise<SecretFindings> {
@@ -19,16 +19,16 @@ export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Re
   const app = String(outputs['GithubAppSecretName']);
   const prefix = prefixOf(webhook);
   const read = { webhook: await probes.secret(webhook), app: await probes.secret(app) };
-  const key = read.app.found ? appKeyIn(read.app.value) : undefined;
+  const key = read.app.found ? parseAppKey(read.app.value) : undefined;
   const findings = [
-    shaped(
+    formatFinding(
       webhook,
       read.webhook,
       isWebhookSecret,
-      `it must be at least ${shortest} characters, without whitespace`,
+      `it must be at least ${minWebhookSecretLength} characters, without whitespace`,
       'Set it to a random value, and use the same value as the GitHub App’s webhook secret.',
     ),
-    shaped(
+    formatFinding(
       app,
       read.app,
       () => typeof key === 'object',
@@ -39,7 +39,7 @@ export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Re
   for (const name of ['fingerprint-key', 'sealing-key']) {
     const id = `${prefix}/${name}`;
     findings.push(
-      shaped(
+      formatFinding(
         id,
         await probes.secret(id),
         isKey,
@@ -63,19 +63,19 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
   });
   if (places.length === 0) {
     const remedy = 'Create a secret for each provider that your plans use. See docs/guides/deploy.md.';
-    return wrong(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
+    return failure(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
   }
   const environments = Map.groupBy(places, ({ environment }) => environment);
-  return fine(check, [...environments].map(([name, inside]) => `${name}: ${inside.map(({ secret }) => secret).join(', ')}`).join('; '));
+  return passed(check, [...environments].map(([name, inside]) => `${name}: ${inside.map(({ secret }) => secret).join(', ')}`).join('; '));
 }
 
-function shaped(id: string, read: Resolution, holds: (value: string) => boolean, shape: string, remedy: string): Finding {
+function formatFinding(id: string, read: Resolution, isValid: (value: string) => boolean, shape: string, remedy: string): Finding {
   const check = `secret ${id}`;
-  if (!read.found) return wrong(check, read.why, remedy);
-  return holds(read.value) ? fine(check, 'has a valid format') : wrong(check, `its value cannot be used: ${shape}`, remedy);
+  if (!read.found) return failure(check, read.why, remedy);
+  return isValid(read.value) ? passed(check, 'has a valid format') : failure(check, `its value cannot be used: ${shape}`, remedy);
 }
 
-const isWebhookSecret = (value: string): boolean => value.length >= shortest && !/\s/.test(value);
+const isWebhookSecret = (value: string): boolean => value.length >= minWebhookSecretLength && !/\s/.test(value);
 
 /** Uses the same validation as the Lambda functions. */
 function isKey(value: string): boolean {
@@ -88,7 +88,7 @@ function isKey(value: string): boolean {
 }
 
 /** Returns the key or an error message. Parser errors are dropped because they may quote the secret. */
-function appKeyIn(value: string): AppKey | string {
+function parseAppKey(value: string): AppKey | string {
   const { appId, privateKey } = fieldsOf(value);
   if (typeof appId !== 'string' && typeof appId !== 'number') return 'it must be JSON with an "appId"';
   if (typeof privateKey !== 'string') return 'it must be JSON with a "privateKey"';

@@ -1,5 +1,5 @@
 import { buildQuotaFinding } from './build-quota.ts';
-import { type Finding, fine, wrong } from './finding.ts';
+import { type Finding, failure, passed } from './finding.ts';
 import type { Probes } from './probes.ts';
 
 /**
@@ -8,13 +8,13 @@ import type { Probes } from './probes.ts';
  */
 export async function stackToolFindings(probes: Pick<Probes, 'projects' | 'buildQuota'>, outputs: Readonly<Record<string, string>>): Promise<Finding[]> {
   const names = [String(outputs['ToolPlanProjectName']), String(outputs['ToolApplyProjectName'])];
-  const there = await probes.projects(names);
-  const missing = names.filter((name) => !there.includes(name));
-  const roles = fine('roles of stacks', `must be named lockkeeper-stack-… and trust ${outputs['LineWorkerRoleArn']}`);
+  const existing = await probes.projects(names);
+  const missing = names.filter((name) => !existing.includes(name));
+  const roles = passed('roles of stacks', `must be named lockkeeper-stack-… and trust ${outputs['LineWorkerRoleArn']}`);
   const quota = await buildQuotaFinding(probes.buildQuota);
-  if (missing.length === 0) return [fine('tool projects', names.join(' and ')), quota, roles];
+  if (missing.length === 0) return [passed('tool projects', names.join(' and ')), quota, roles];
   return [
-    wrong('tool projects', `missing from CodeBuild: ${missing.join(', ')}. No stack can be planned or applied`, 'Deploy this version: `npx cdk deploy`.'),
+    failure('tool projects', `missing from CodeBuild: ${missing.join(', ')}. No stack can be planned or applied`, 'Deploy this version: `npx cdk deploy`.'),
     quota,
     roles,
   ];

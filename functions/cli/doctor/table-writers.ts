@@ -1,7 +1,7 @@
 /** Finds IAM policies that still let people write to the table, and so record a decision under any name. */
 import type { GetAccountAuthorizationDetailsResponse, PolicyDetail } from '@aws-sdk/client-iam';
 import { z } from 'zod';
-import { type Finding, fine, noted } from './finding.ts';
+import { type Finding, passed, warning } from './finding.ts';
 import type { Probes } from './probes.ts';
 
 const check = 'old IAM policies';
@@ -12,10 +12,10 @@ const remedy =
 export async function tableWritersFinding(probes: Pick<Probes, 'iamDetails'>, table: string): Promise<Finding> {
   try {
     const writers = (await probes.iamDetails()).flatMap(policiesIn).filter(({ document }) => grantsWrite(document, table));
-    if (writers.length === 0) return fine(check, 'none to remove: no policy for people names the table for writing (wildcard resources are not checked)');
-    return noted(check, `direct table writes are granted by ${writers.map(({ label }) => label).join(', ')}`, remedy);
+    if (writers.length === 0) return passed(check, 'none to remove: no policy for people names the table for writing (wildcard resources are not checked)');
+    return warning(check, `direct table writes are granted by ${writers.map(({ label }) => label).join(', ')}`, remedy);
   } catch (error) {
-    return noted(check, `not checked: iam:GetAccountAuthorizationDetails failed (${error instanceof Error ? error.name : 'unknown error'})`, remedy);
+    return warning(check, `not checked: iam:GetAccountAuthorizationDetails failed (${error instanceof Error ? error.name : 'unknown error'})`, remedy);
   }
 }
 

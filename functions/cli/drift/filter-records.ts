@@ -7,7 +7,7 @@ import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/rec
  * Keeps the records that match `--resource`; a line or block matches all its resources. If none match, returns a not-observed record, so that
  * absence cannot pass for "in sync".
  */
-export function only(
+export function filterRecords(
   records: readonly DriftRecord[],
   { read, resource: address }: { readonly read: Read; readonly resource?: string },
   { engine = 'lockkeeper', ...of }: { readonly member: string; readonly observedAt: string; readonly engine?: Engine },

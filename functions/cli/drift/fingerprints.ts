@@ -1,7 +1,7 @@
 import type { DriftRecord } from '../../../shared/drift/format/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { deriveMemberKey, type FingerprintKey, fingerprintKey } from '../../../shared/secrets/keys.ts';
-import type { Surroundings } from '../model/context.ts';
+import type { Context } from '../model/context.ts';
 
 const variable = 'LOCKKEEPER_FINGERPRINT_KEY';
 
@@ -10,7 +10,7 @@ const variable = 'LOCKKEEPER_FINGERPRINT_KEY';
  * guessing ledger values.
  * @throws LockkeeperError KEY_INVALID if the key is too short.
  */
-export function memberKey(member: string, { environment, redactor }: Pick<Surroundings, 'environment' | 'redactor'>): FingerprintKey | undefined {
+export function memberKey(member: string, { environment, redactor }: Pick<Context, 'environment' | 'redactor'>): FingerprintKey | undefined {
   const secret = environment[variable];
   if (secret === undefined || secret === '') return undefined;
   redactor.register(secret, variable);
@@ -23,9 +23,9 @@ export function memberKey(member: string, { environment, redactor }: Pick<Surrou
 }
 
 /** Whether any drifted attribute has only a path, so that a second change to it would look the same. */
-export const isPathsAlone = (records: Iterable<DriftRecord>): boolean => {
+export const hasPathOnlyDrift = (records: Iterable<DriftRecord>): boolean => {
   for (const { attributes = [] } of records) if (attributes.some(({ before, after }) => before === undefined && after === undefined)) return true;
   return false;
 };
 
-export const pathsAlone = `Hidden values are reported by path only. Set ${variable} to add fingerprints, which show when a value changes again.`;
+export const fingerprintHint = `Hidden values are reported by path only. Set ${variable} to add fingerprints, which show when a value changes again.`;

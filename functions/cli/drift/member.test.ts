@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Clone, cloned } from '../checkout/clone.fixture.ts';
 import type { Invocation } from '../model/input.ts';
-import { memberOf } from './member.ts';
+import { resolveMember } from './member.ts';
 import { ReadRefused } from './refused-read.ts';
 
 const plan = 'version: 1\nchanges: []\n';
@@ -18,7 +18,7 @@ beforeAll(() => {
 });
 afterAll(() => clone.remove());
 
-const asked = (more: Partial<Invocation>): Invocation => ({
+const input = (more: Partial<Invocation>): Invocation => ({
   command: 'drift',
   plan: 'release.plan.yaml',
   json: false,
@@ -32,7 +32,7 @@ const asked = (more: Partial<Invocation>): Invocation => ({
 
 /** Returns the selected plan file, or the error code. */
 const found = (folder: string, more: Partial<Invocation>) =>
-  memberOf(asked(more), { cwd: join(clone.folder, folder) }).then(
+  resolveMember(input(more), { cwd: join(clone.folder, folder) }).then(
     (invocation) => invocation.plan,
     (error: unknown) => {
       if (error instanceof ReadRefused) return error.code;
@@ -58,8 +58,8 @@ describe('--member with --stack (R3.27, R3.28)', () => {
 });
 
 it('a local read has only one plan', async () => {
-  const here = asked({});
+  const here = input({});
   const { stack: _, ...machine } = here;
-  expect(await memberOf({ ...machine, member: 'main' }, { cwd: clone.folder })).toMatchObject({ plan: 'release.plan.yaml' });
-  await expect(memberOf({ ...machine, member: 'shop' }, { cwd: clone.folder })).rejects.toMatchObject({ code: 'no-drift-read' });
+  expect(await resolveMember({ ...machine, member: 'main' }, { cwd: clone.folder })).toMatchObject({ plan: 'release.plan.yaml' });
+  await expect(resolveMember({ ...machine, member: 'shop' }, { cwd: clone.folder })).rejects.toMatchObject({ code: 'no-drift-read' });
 });

@@ -4,13 +4,13 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { DriftInput } from '../model/input.ts';
 
 /** Rejects conflicting formats and an unwritable output file before the read starts. @throws LockkeeperError USAGE */
-export function judgePrinting({ stream, text, json, output }: Pick<DriftInput, 'stream' | 'text' | 'json' | 'output'>, cwd: string): void {
+export function checkOutputFlags({ stream, text, json, output }: Pick<DriftInput, 'stream' | 'text' | 'json' | 'output'>, cwd: string): void {
   const named = [stream ? '--stream' : '', text ? '--text' : '', json ? '--json' : ''].filter((flag) => flag !== '');
   if (named.length > 1) throw new LockkeeperError({ code: 'USAGE', message: `${named.join(' and ')} cannot be combined.`, hint: 'Choose one output format.' });
-  if (output !== undefined) judgeFile(resolve(cwd, output), output);
+  if (output !== undefined) assertWritable(resolve(cwd, output), output);
 }
 
-function judgeFile(path: string, name: string): void {
+function assertWritable(path: string, name: string): void {
   try {
     accessSync(dirname(path), constants.W_OK | constants.X_OK);
   } catch (error) {

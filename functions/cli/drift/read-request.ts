@@ -3,10 +3,10 @@ import { listed, quoted } from '../../../shared/errors/quoted.ts';
 import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';
 
-export type OwnRead = 'live-read' | 'state';
+export type PlanRead = 'live-read' | 'state';
 
-export interface ReadAsked {
-  readonly read: OwnRead;
+export interface ReadRequest {
+  readonly read: PlanRead;
   /** Limits the read to one line or resource. */
   readonly resource?: string;
   /** The line that `resource` belongs to. */
@@ -14,7 +14,7 @@ export interface ReadAsked {
 }
 
 /** @throws ReadRefused for unsupported flags or an invalid address. */
-export function readAsked({ read = 'live-read', resource, components }: Pick<DriftInput, 'read' | 'resource' | 'components'>): ReadAsked {
+export function parseReadRequest({ read = 'live-read', resource, components }: Pick<DriftInput, 'read' | 'resource' | 'components'>): ReadRequest {
   if (components) throw new ReadRefused('read-unsupported', '--components is not supported for plan lines. Remove the flag.');
   if (read !== 'live-read' && read !== 'state')
     throw new ReadRefused('read-unsupported', `--read ${read} is not supported for plan lines. Use live-read or state.`);
@@ -27,19 +27,15 @@ export function readAsked({ read = 'live-read', resource, components }: Pick<Dri
 }
 
 /** Defaults `env` to the plan's only environment. With several, the user must choose: a clean read of the wrong one would mislead. @throws ReadRefused */
-export function withEnvironment(
-  invocation: DriftInput,
-  environment: Readonly<Record<string, string | undefined>>,
-  declared: readonly string[] = [],
-): DriftInput {
-  if (invocation.env !== undefined || environment['LOCKKEEPER_CTX_ENV']) return invocation;
+export function withEnvironment(input: DriftInput, environment: Readonly<Record<string, string | undefined>>, declared: readonly string[] = []): DriftInput {
+  if (input.env !== undefined || environment['LOCKKEEPER_CTX_ENV']) return input;
   const [only, ...more] = declared;
   if (more.length > 0) throw new ReadRefused('env-required', `The plan has several environments: ${listed(declared)}. Select one with --env.`);
-  return only === undefined ? invocation : { ...invocation, env: only };
+  return only === undefined ? input : { ...input, env: only };
 }
 
 /** @throws ReadRefused for an address whose line the plan does not have in this environment. */
-export function judgeLine({ line, resource = '' }: ReadAsked, lines: readonly { readonly id: string }[]): void {
+export function assertKnownLine({ line, resource = '' }: ReadRequest, lines: readonly { readonly id: string }[]): void {
   if (line === undefined || lines.some(({ id }) => id === line)) return;
   throw new ReadRefused(
     'resource-unsupported',

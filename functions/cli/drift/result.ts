@@ -8,18 +8,18 @@ import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import type { Surroundings } from '../model/context.ts';
+import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
-import type { Answer, Screen } from '../model/result.ts';
-import { type Typed, withFlags } from '../output/next-command.ts';
+import type { CommandResult, Screen } from '../model/result.ts';
+import { type HintFlags, withFlags } from '../output/next-command.ts';
 import { unwritable } from './output-flags.ts';
 import { driftText, notesOf } from './text.ts';
 
-type Asked = Pick<DriftInput, 'json' | 'text' | 'stream' | 'output' | 'failOnDrift'> & Typed;
-type Around = Pick<Surroundings, 'cwd' | 'redactor'>;
+type OutputOptions = Pick<DriftInput, 'json' | 'text' | 'stream' | 'output' | 'failOnDrift'> & HintFlags;
+type OutputContext = Pick<Context, 'cwd' | 'redactor'>;
 
 /** Either a read that ran (`unread` is set if it observed nothing), or the problem that prevented it. */
-export type Printed =
+export type DriftOutcome =
   | { readonly document: ReadDocument; readonly read: Read; readonly engine?: Engine; readonly unread?: Problem }
   | { readonly document: ReadDocument; readonly problem: Problem };
 
@@ -27,23 +27,23 @@ export type Printed =
  * Formats a drift document as JSON (in a pipe), a list (on a terminal or with --text) or NDJSON (--stream), and writes the -o file. Exits with
  * 1 if the read failed, or if it found drift and --fail-on-drift is set.
  */
-export function driftAnswer(printed: Printed, asked: Asked, { cwd, redactor }: Around): Answer {
+export function driftResult(outcome: DriftOutcome, options: OutputOptions, { cwd, redactor }: OutputContext): CommandResult {
   // Mask before serializing, so that masking cannot corrupt the JSON.
-  const document = redactor.maskJson(printed.document);
-  const met =
-    'problem' in printed ? printed.problem : (printed.unread ?? (asked.failOnDrift && hasDrift(document) ? driftFound(document, printed.engine) : undefined));
-  const problem = met && { ...met, hint: withFlags(met.hint ?? codes[met.code].hint, asked) };
-  const isList = (screen: Screen): boolean => asked.text === true || (screen.columns !== undefined && asked.output === undefined);
-  const failed = 'problem' in printed;
-  const { output } = asked;
-  const written = (screen: Screen): Iterable<string> => {
-    if (asked.stream) return failed ? [] : streamOf(document, printed.read, printed.engine);
-    if (isList(screen)) return failed ? [] : [driftText(document, screen, problem ? [] : nextOf(document, printed, asked))];
+  const document = redactor.maskJson(outcome.document);
+  const cause =
+    'problem' in outcome ? outcome.problem : (outcome.unread ?? (options.failOnDrift && hasDrift(document) ? driftFound(document, outcome.engine) : undefined));
+  const problem = cause && { ...cause, hint: withFlags(cause.hint ?? codes[cause.code].hint, options) };
+  const isList = (screen: Screen): boolean => options.text === true || (screen.columns !== undefined && options.output === undefined);
+  const failed = 'problem' in outcome;
+  const { output } = options;
+  const render = (screen: Screen): Iterable<string> => {
+    if (options.stream) return failed ? [] : streamOf(document, outcome.read, outcome.engine);
+    if (isList(screen)) return failed ? [] : [driftText(document, screen, problem ? [] : nextSteps(document, outcome, options))];
     return documentText(document);
   };
-  const pieces = (screen: Screen): Iterable<string> => (output === undefined ? written(screen) : []);
-  if (output !== undefined && !(failed && asked.stream)) writeTo(resolve(cwd, output), output, written({ paint: painter(false), colour: false, width: 100 }));
-  const unobserved = failed || asked.json ? 0 : document.counts['not-observed'];
+  const pieces = (screen: Screen): Iterable<string> => (output === undefined ? render(screen) : []);
+  if (output !== undefined && !(failed && options.stream)) writeTo(resolve(cwd, output), output, render({ paint: painter(false), colour: false, width: 100 }));
+  const unobserved = failed || options.json ? 0 : document.counts['not-observed'];
   const notes = unobserved > 0 ? [`${count(unobserved, 'record')} could not be observed. Drift there is unknown.`] : [];
   return {
     exit: problem ? 1 : 0,
@@ -51,13 +51,13 @@ export function driftAnswer(printed: Printed, asked: Asked, { cwd, redactor }: A
     document: { ...document },
     text: (screen) => [...pieces(screen)].join(''),
     pieces,
-    diagnostics: (screen) => ({ error: asked.json ? undefined : problem, notes: [...(isList(screen) ? [] : notesOf(document)), ...notes] }),
+    diagnostics: (screen) => ({ error: options.json ? undefined : problem, notes: [...(isList(screen) ? [] : notesOf(document)), ...notes] }),
   };
 }
 
 /** Suggests commands for drifted plan lines. Another tool's resources must be fixed with that tool. */
-function nextOf({ records }: ReadDocument, printed: Printed, asked: Typed): string[] {
-  if ('engine' in printed && printed.engine !== undefined && printed.engine !== 'lockkeeper') return [];
+function nextSteps({ records }: ReadDocument, outcome: DriftOutcome, options: HintFlags): string[] {
+  if ('engine' in outcome && outcome.engine !== undefined && outcome.engine !== 'lockkeeper') return [];
   const lines = new Set(
     records.flatMap(({ status, address, engine }) =>
       engine === 'lockkeeper' && (status === 'drifted' || status === 'missing') ? (lineOf(address) ?? []) : [],
@@ -66,12 +66,12 @@ function nextOf({ records }: ReadDocument, printed: Printed, asked: Typed): stri
   if (lines.size === 0) return [];
   const [only = '<line>', ...more] = lines;
   const line = more.length === 0 && /^[\w.-]+$/.test(only) ? only : '<line>';
-  const ways = {
+  const steps = {
     'Revert the drift': `lockkeeper reconcile ${line}`,
     'Update the plan file': `lockkeeper absorb ${line}`,
     'Accept it for now': `lockkeeper accept ${line} --until 7d --reason "why"`,
   };
-  return Object.entries(ways).map(([words, command]) => withFlags(`${words}: \`${command}\``, asked));
+  return Object.entries(steps).map(([label, command]) => withFlags(`${label}: \`${command}\``, options));
 }
 
 /** Returns `web` for `web["key"]`. */

@@ -6,7 +6,7 @@ import { readDocument } from '../../../shared/drift/format/read-document.ts';
 import type { ShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { readToolOutput } from '../../../shared/drift/readers/read-output.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
-import { only } from './filter-records.ts';
+import { filterRecords } from './filter-records.ts';
 import { driftText } from './text.ts';
 import { graphOf } from './tool/tool-read.ts';
 
@@ -60,8 +60,8 @@ describe('the drift list of a stack', () => {
     ];
     const document = readDocument({ member: 'main' }, records);
     expect(driftText(document, { paint: painter(false) })).toBe('Plan main: 2 drifted\n\n~ web           drifted\n\nStack net\n~ aws_vpc.main  drifted\n');
-    const asked = { read: 'live-read', resource: 'net' } as const;
-    expect(only(document.records, asked, { member: 'main', observedAt: of.observedAt }).map(({ address }) => address)).toEqual(['aws_vpc.main']);
+    const request = { read: 'live-read', resource: 'net' } as const;
+    expect(filterRecords(document.records, request, { member: 'main', observedAt: of.observedAt }).map(({ address }) => address)).toEqual(['aws_vpc.main']);
   });
 });
 

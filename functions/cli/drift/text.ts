@@ -23,7 +23,7 @@ const marks: Readonly<Record<Status, readonly [mark: string, tone: Parameters<Pa
   'not-observed': ['?', 'open', 'not observed'],
 };
 
-const reasonWords: Readonly<Record<UnobservedReason, string>> = {
+const reasonLabels: Readonly<Record<UnobservedReason, string>> = {
   'not-reached': 'the read ended before reaching it',
   'read-failed': 'the read failed',
   filtered: 'excluded by a flag or setting',
@@ -33,7 +33,7 @@ const reasonWords: Readonly<Record<UnobservedReason, string>> = {
 };
 
 /** `columns` is the terminal's width, and `width` that of the address column. */
-interface Setting {
+interface Layout {
   readonly paint: Painter;
   readonly columns?: number | undefined;
   readonly width: number;
@@ -55,24 +55,24 @@ export function driftText(
   const found = statuses
     .filter((status) => counts[status] > 0)
     .map((status) => `${counts[status]} ${marks[status][2]}${status === 'in-sync' && partly > 0 ? ` (${partly} partly compared)` : ''}`);
-  const ofOthers = Map.groupBy(
+  const byStack = Map.groupBy(
     records.filter((record) => record.member !== member),
     (record) => record.member,
   );
-  const own = ofOthers.size === 0 ? records : records.filter((record) => record.member === member);
-  const isOfTool = own.some(({ engine }) => engine !== 'lockkeeper');
+  const own = byStack.size === 0 ? records : records.filter((record) => record.member === member);
+  const isFromTool = own.some(({ engine }) => engine !== 'lockkeeper');
   const widest = Math.min(60, (columns ?? Number.POSITIVE_INFINITY) - statusColumns);
   const width = Math.max(
     0,
     records.reduce((most, { address }) => Math.max(most, plain(address).length), 0),
   );
-  const setting = { paint, columns, width: Math.max(0, Math.min(widest, width)) };
+  const layout = { paint, columns, width: Math.max(0, Math.min(widest, width)) };
   const rows = [
-    `${isOfTool ? 'Member' : 'Plan'} ${plain(member)}${where.length === 0 ? '' : ` in ${where.join(', scope ')}`}: ${found.length === 0 ? 'nothing to read' : found.join(', ')}`,
+    `${isFromTool ? 'Member' : 'Plan'} ${plain(member)}${where.length === 0 ? '' : ` in ${where.join(', scope ')}`}: ${found.length === 0 ? 'nothing to read' : found.join(', ')}`,
     ...(own.length === 0 ? [] : ['']),
-    ...(isOfTool ? blockRows(own, setting) : mostUrgentFirst(own).flatMap((record) => recordRows(record, setting))),
-    ...[...ofOthers].flatMap(([name, theirs]) => ['', `Stack ${plain(name)}`, ...blockRows(theirs, setting)]),
-    ...showWords(records, isOfTool || ofOthers.size > 0, paint),
+    ...(isFromTool ? blockRows(own, layout) : mostUrgentFirst(own).flatMap((record) => recordRows(record, layout))),
+    ...[...byStack].flatMap(([name, stackRecords]) => ['', `Stack ${plain(name)}`, ...blockRows(stackRecords, layout)]),
+    ...hiddenValuesHint(records, isFromTool || byStack.size > 0, paint),
     ...notesOf(document).flatMap((note) => ['', `${paint('open', '?')} ${plain(note)}`]),
     ...(next.length === 0 ? [] : ['', ...next]),
     '',
@@ -91,16 +91,16 @@ const mostUrgentFirst = <T extends { readonly status: Status }>(all: readonly T[
   all.toSorted((a, b) => rollUpOrder.indexOf(a.status) - rollUpOrder.indexOf(b.status));
 
 /** Lists a stack's resources, grouping the instances of each block. */
-function blockRows(records: readonly DriftRecord[], setting: Setting): string[] {
-  const { paint, width } = setting;
+function blockRows(records: readonly DriftRecord[], layout: Layout): string[] {
+  const { paint, width } = layout;
   const blocks = rollUpByBlock(records).flatMap((block): Block[] =>
     block.node === null ? block.records.map((record) => ({ ...block, status: record.status, records: [record] })) : [block],
   );
   return mostUrgentFirst(blocks).flatMap((block) => {
-    const rows = (indent: string) => mostUrgentFirst(block.records).flatMap((record) => recordRows(record, setting).map((row) => indent + row));
+    const rows = (indent: string) => mostUrgentFirst(block.records).flatMap((record) => recordRows(record, layout).map((row) => indent + row));
     if (block.records.length === 1) return rows('');
-    const [mark, tone, words] = marks[block.status];
-    const of = `${block.counts[block.status]} of ${block.records.length} ${words}`;
+    const [mark, tone, label] = marks[block.status];
+    const of = `${block.counts[block.status]} of ${block.records.length} ${label}`;
     return [`${paint(tone, mark)} ${plain(blockName(block)).padEnd(width)}  ${paint(tone, of)}`, ...rows('  ')];
   });
 }
@@ -114,25 +114,25 @@ function blockName({ node, records }: Block): string {
 }
 
 /** Explains how to reveal values, if any are hidden. */
-function showWords(records: readonly DriftRecord[], isOfTool: boolean, paint: Painter): string[] {
+function hiddenValuesHint(records: readonly DriftRecord[], isFromTool: boolean, paint: Painter): string[] {
   for (const { resourceType: type, attributes = [] } of records) {
     const hidden = attributes.find(({ before, after, sensitive }) => before === undefined && after === undefined && sensitive !== true);
     const segments = hidden === undefined ? undefined : parseAttributePath(hidden.path);
     if (type === undefined || segments === undefined) continue;
     const listed = plain(formatShowPattern({ type, segments }));
-    const where = isOfTool ? `pass --show '${listed}'` : `add ${listed} to drift.show in lockkeeper.yaml`;
+    const where = isFromTool ? `pass --show '${listed}'` : `add ${listed} to drift.show in lockkeeper.yaml`;
     return ['', paint('same', `Values are hidden by default. To see one, ${where}.`)];
   }
   return [];
 }
 
-function recordRows(record: DriftRecord, { paint, columns, width }: Setting): string[] {
-  const [mark, tone, words] = marks[record.status];
+function recordRows(record: DriftRecord, { paint, columns, width }: Layout): string[] {
+  const [mark, tone, label] = marks[record.status];
   const address = plain(record.address);
   // Move the status to the next row rather than break a long address.
-  const isLong = columns !== undefined && address.length > width && address.length + words.length + 4 > columns;
+  const isLong = columns !== undefined && address.length > width && address.length + label.length + 4 > columns;
   return [
-    ...(isLong ? [`${paint(tone, mark)} ${address}`, `    ${paint(tone, words)}`] : [`${paint(tone, mark)} ${address.padEnd(width)}  ${paint(tone, words)}`]),
+    ...(isLong ? [`${paint(tone, mark)} ${address}`, `    ${paint(tone, label)}`] : [`${paint(tone, mark)} ${address.padEnd(width)}  ${paint(tone, label)}`]),
     ...reasonRows(record, paint),
     ...sinceRows(record, paint),
     ...(record.attributes ?? []).map((attribute) => `    ${plain(attribute.path)}${valuesText(attribute, paint)}`),
@@ -142,8 +142,8 @@ function recordRows(record: DriftRecord, { paint, columns, width }: Setting): st
 /** Explains why a resource, or some of its attributes, was not observed. */
 function reasonRows({ unobserved, attributesUnobserved }: DriftRecord, paint: Painter): string[] {
   const text = ({ reason, detail }: Unobserved): string => {
-    if (detail === undefined) return reasonWords[reason];
-    return reason === 'filtered' ? plain(detail) : `${reasonWords[reason]}: ${plain(detail)}`;
+    if (detail === undefined) return reasonLabels[reason];
+    return reason === 'filtered' ? plain(detail) : `${reasonLabels[reason]}: ${plain(detail)}`;
   };
   return [
     ...(unobserved === undefined ? [] : [`    ${paint('same', text(unobserved))}`]),
@@ -153,13 +153,13 @@ function reasonRows({ unobserved, attributesUnobserved }: DriftRecord, paint: Pa
 
 function sinceRows({ evidence = {} }: DriftRecord, paint: Painter): string[] {
   const { firstSeen, cleanAt, lastRun, pending } = evidence as Readonly<Record<string, unknown>>;
-  const told = [
+  const facts = [
     ...(isTime(firstSeen) ? [`first seen ${formatUtc(firstSeen)}`] : []),
     ...(isTime(cleanAt) ? [`last clean ${formatUtc(cleanAt)}`] : []),
     ...(typeof lastRun === 'string' ? [`last written by run ${plain(lastRun.slice(0, 12))}`] : []),
     ...(pending === true ? ['the expected value is unknown because a change is also pending'] : []),
   ];
-  return told.length === 0 ? [] : [`    ${paint('same', told.join(', '))}`];
+  return facts.length === 0 ? [] : [`    ${paint('same', facts.join(', '))}`];
 }
 
 /** Formats `expected → live`. */

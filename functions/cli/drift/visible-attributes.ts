@@ -3,26 +3,26 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { quoted } from '../../../shared/errors/quoted.ts';
 import { defaultEnvironments, environmentPolicy } from '../../../shared/policy/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
-import { policyFileIn } from '../checkout/policy-file.ts';
+import { readPolicyFile } from '../checkout/policy-file.ts';
 import type { Invocation } from '../model/input.ts';
 
 /** Combines `--show` with the policy's `drift.show` for `--env`. @throws LockkeeperError USAGE, POLICY_INVALID */
-export function shownIn({ show = [], env }: Pick<Invocation, 'show' | 'env'>, cwd: string): ShowPattern[] {
-  const typed = show.map((text) => {
+export function visibleAttributes({ show = [], env }: Pick<Invocation, 'show' | 'env'>, cwd: string): ShowPattern[] {
+  const fromFlags = show.map((text) => {
     const shown = parseShowPattern(text);
     if (shown !== undefined) return shown;
     const message = `--show expects <type>#<path>, but got ${quoted(text)}.`;
     throw new LockkeeperError({ code: 'USAGE', message, hint: "Example: --show 'aws_instance#tags.Name'." });
   });
-  if (env === undefined) return typed;
-  const file = policyFileIn(cwd);
+  if (env === undefined) return fromFlags;
+  const file = readPolicyFile(cwd);
   const [problem] = file?.problems ?? [];
   if (problem !== undefined) throw new LockkeeperError({ ...problem, hint: `Fix ${policyPath}, which controls the values that may be shown.` });
   const listed = file?.policy === undefined ? [] : (environmentPolicy(file.policy, env).drift.show ?? []);
-  return [...typed, ...listed.flatMap((text) => parseShowPattern(text) ?? [])];
+  return [...fromFlags, ...listed.flatMap((text) => parseShowPattern(text) ?? [])];
 }
 
-export function knowsEnvironment(env: string, cwd: string): boolean {
-  const environments = policyFileIn(cwd)?.policy?.environments ?? {};
+export function isKnownEnvironment(env: string, cwd: string): boolean {
+  const environments = readPolicyFile(cwd)?.policy?.environments ?? {};
   return defaultEnvironments.includes(env) || Object.hasOwn(environments, env);
 }

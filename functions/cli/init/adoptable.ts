@@ -6,7 +6,7 @@ import type { LineReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
 import type { NewLine } from './line-text.ts';
 
-export interface Unmanaged {
+export interface UnmanagedResource {
   readonly adapter: string;
   readonly op: string;
   readonly key: string;
@@ -15,9 +15,9 @@ export interface Unmanaged {
 }
 
 /** Lists the unmanaged resources in a plan report, without duplicates: several lines can report the same one. */
-export function unmanagedIn({ drift, lines }: { readonly drift: readonly DriftItem[]; readonly lines: readonly LineReport[] }): readonly Unmanaged[] {
+export function findUnmanaged({ drift, lines }: { readonly drift: readonly DriftItem[]; readonly lines: readonly LineReport[] }): readonly UnmanagedResource[] {
   const wanted = new Set(lines.flatMap(({ adapter, changes }) => changes.map(({ key }) => JSON.stringify([adapter, key]))));
-  const found = new Map<string, Unmanaged>();
+  const found = new Map<string, UnmanagedResource>();
   for (const { kind, adapter, op, resource } of drift) {
     const name = JSON.stringify([adapter, resource.key]);
     if (kind === 'unmanaged' && !wanted.has(name) && !found.has(name)) found.set(name, { adapter, op, label: resource.key, ...resource });
@@ -26,8 +26,8 @@ export function unmanagedIn({ drift, lines }: { readonly drift: readonly DriftIt
 }
 
 /** Selects resources by key, label or id, or all if `names` is empty. @throws LockkeeperError USAGE for an unknown name. */
-export function chosen(found: readonly Unmanaged[], names: readonly string[]): readonly Unmanaged[] {
-  const named = (one: Unmanaged, name: string) => [one.key, one.label, one.id].includes(name);
+export function selectResources(found: readonly UnmanagedResource[], names: readonly string[]): readonly UnmanagedResource[] {
+  const named = (one: UnmanagedResource, name: string) => [one.key, one.label, one.id].includes(name);
   const missing = names.find((name) => !found.some((one) => named(one, name)));
   if (missing === undefined) return names.length === 0 ? found : found.filter((one) => names.some((name) => named(one, name)));
   const keys = found.map(({ key }) => key);
@@ -40,19 +40,19 @@ export function chosen(found: readonly Unmanaged[], names: readonly string[]): r
 }
 
 /** A new line and the keys of the resources it adopts. */
-export interface Taken {
+export interface Adoption {
   readonly line: NewLine;
   readonly keys: readonly string[];
 }
 
 /** Builds lines, with unused ids, that adopt the resources unchanged in one environment. `left` lists those that no line can express. */
-export function linesFor(
-  found: readonly Unmanaged[],
+export function buildAdoptionLines(
+  found: readonly UnmanagedResource[],
   registry: Pick<OpRegistry, 'find'>,
   place: { readonly environment: string; readonly ids: Iterable<string> },
-): { readonly taken: readonly Taken[]; readonly left: readonly Unmanaged[] } {
+): { readonly taken: readonly Adoption[]; readonly left: readonly UnmanagedResource[] } {
   const used = new Set(place.ids);
-  const taken: Taken[] = [];
+  const taken: Adoption[] = [];
   for (const group of Map.groupBy(
     found.filter(({ key }) => isLiteral(key)),
     ({ adapter, op }) => JSON.stringify([adapter, op]),
@@ -64,8 +64,8 @@ export function linesFor(
       taken.push({ line: { id, adapter, op, environments: [place.environment], params: adopted.params }, keys: adopted.keys });
     }
   }
-  const held = new Set(taken.flatMap(({ line, keys }) => keys.map((key) => JSON.stringify([line.adapter, key]))));
-  return { taken, left: found.filter(({ adapter, key }) => !held.has(JSON.stringify([adapter, key]))) };
+  const covered = new Set(taken.flatMap(({ line, keys }) => keys.map((key) => JSON.stringify([line.adapter, key]))));
+  return { taken, left: found.filter(({ adapter, key }) => !covered.has(JSON.stringify([adapter, key]))) };
 }
 
 /** A key with `${…}` would be interpolated, and a masked key identifies no resource. */

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { isPlainMap } from '../../../shared/errors/quoted.ts';
 
 /** A provider that a starter plan has lines for. */
-export type Known = 'neon' | 'vercel' | 'clerk';
+export type KnownProvider = 'neon' | 'vercel' | 'clerk';
 
 /** The providers detected in a repository. Contains no variable values. */
 export interface Detected {
-  readonly found: readonly { readonly id: Known; readonly name: string; readonly evidence: readonly string[] }[];
+  readonly found: readonly { readonly id: KnownProvider; readonly name: string; readonly evidence: readonly string[] }[];
   /** Providers without a built-in adapter. */
   readonly unsupported: readonly { readonly name: string; readonly evidence: readonly string[]; readonly pointer: string }[];
   /** Ids from the providers' own CLI configuration files. */
@@ -17,14 +17,14 @@ export interface Detected {
 }
 
 /** The packages, files and variables that indicate a provider. */
-interface Sign {
+interface ProviderSignature {
   readonly name: string;
   readonly packages: RegExp;
   readonly files: readonly string[];
   readonly variables: readonly string[];
 }
 
-const known: Readonly<Record<Known, Sign>> = {
+const known: Readonly<Record<KnownProvider, ProviderSignature>> = {
   neon: {
     name: 'Neon',
     packages: /^@neondatabase\/|^neonctl$|^@netlify\/neon$/,
@@ -40,7 +40,7 @@ const known: Readonly<Record<Known, Sign>> = {
   clerk: { name: 'Clerk', packages: /^@clerk\//, files: ['.clerk'], variables: ['CLERK_SECRET_KEY', 'NEXT_PUBLIC_CLERK_PUBLISHABLE_KEY'] },
 };
 
-const others: readonly Sign[] = [
+const others: readonly ProviderSignature[] = [
   { name: 'Netlify', packages: /^@netlify\/(?!neon$)|^netlify-cli$/, files: ['netlify.toml', '.netlify/state.json'], variables: ['NETLIFY_AUTH_TOKEN'] },
   {
     name: 'Cloudflare',
@@ -55,19 +55,19 @@ const others: readonly Sign[] = [
 
 const pointer = 'No built-in adapter supports this provider. Use `http.resource` or `http.list_item` for its JSON API, or write an adapter.';
 
-const longest = 200_000;
+const maxFileBytes = 200_000;
 
 /** Detects providers from the files in `folder`. Never returns a value that could be a secret. */
 export function detect(folder: string): Detected {
   const read = (path: string): string | undefined => textOf(join(folder, path));
   const packages = packagesIn(read('package.json'));
   const dotenv = namesOf(folder).filter((name) => /^\.env(\.[\w.-]+)?$/.test(name));
-  const evidence = ({ packages: pattern, files, variables }: Sign): string[] => [
+  const evidence = ({ packages: pattern, files, variables }: ProviderSignature): string[] => [
     ...packages.filter((name) => pattern.test(name)).map((name) => `package.json: ${name}`),
     ...files.filter((path) => read(path) !== undefined),
-    ...dotenv.flatMap((path) => variables.filter((name) => holds(read(path), name)).map((name) => `${path}: ${name}`)),
+    ...dotenv.flatMap((path) => variables.filter((name) => definesVariable(read(path), name)).map((name) => `${path}: ${name}`)),
   ];
-  const found = (Object.entries(known) as [Known, Sign][]).map(([id, sign]) => ({ id, name: sign.name, evidence: evidence(sign) }));
+  const found = (Object.entries(known) as [KnownProvider, ProviderSignature][]).map(([id, sign]) => ({ id, name: sign.name, evidence: evidence(sign) }));
   const unsupported = others.map((sign) => ({ name: sign.name, evidence: evidence(sign), pointer }));
   const vercel = jsonOf(read('.vercel/project.json'));
   const neon = jsonOf(read('.neon'));
@@ -82,7 +82,7 @@ export function detect(folder: string): Detected {
 function textOf(path: string): string | undefined {
   try {
     return readFileSync(path)
-      .subarray(0, longest)
+      .subarray(0, maxFileBytes)
       .toString('utf8')
       .replace(/^\uFEFF/, '');
   } catch {
@@ -119,7 +119,7 @@ function idIn<Name extends string>(json: Readonly<Record<string, unknown>>, fiel
 }
 
 /** Tests for a known name instead of listing names, because a line of a multi-line secret can look like a variable. */
-const holds = (text: string | undefined, name: string): boolean => new RegExp(`^\\s*(?:export\\s+)?${name}\\s*=`, 'm').test(text ?? '');
+const definesVariable = (text: string | undefined, name: string): boolean => new RegExp(`^\\s*(?:export\\s+)?${name}\\s*=`, 'm').test(text ?? '');
 
 /** Lists the variable names in an example file, skipping quoted multi-line values. */
 function exampleNames(text = ''): string[] {

@@ -5,19 +5,19 @@ import { isAbsolute, join } from 'node:path';
 export function missingIgnore(cwd: string, stateDir: string): string | undefined {
   const name = stateDir.replace(/^\.\//, '').replace(/\/+$/, '');
   if (isAbsolute(name) || name.startsWith('..') || name === '') return undefined;
-  const there = ignored(cwd)
+  const entries = readGitignore(cwd)
     .split(/\r?\n/)
     .map((line) => line.trim().replace(/^\//, '').replace(/\/$/, ''));
-  return there.includes(name) ? undefined : `${name}/`;
+  return entries.includes(name) ? undefined : `${name}/`;
 }
 
 export function addIgnore(cwd: string, line: string): void {
-  const text = ignored(cwd);
+  const text = readGitignore(cwd);
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
   appendFileSync(join(cwd, '.gitignore'), `${text === '' || text.endsWith('\n') ? '' : newline}${line}${newline}`);
 }
 
-function ignored(cwd: string): string {
+function readGitignore(cwd: string): string {
   try {
     return readFileSync(join(cwd, '.gitignore'), 'utf8');
   } catch (error) {

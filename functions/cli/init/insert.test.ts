@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
-import { withLines as inserted } from './insert.ts';
+import { appendLines as inserted } from './insert.ts';
 import type { NewLine } from './line-text.ts';
 
 const withLines = (...given: Parameters<typeof inserted>): Buffer => inserted(...given).bytes;

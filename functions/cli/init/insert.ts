@@ -7,12 +7,12 @@ import { blockLines, flowText, type NewLine } from './line-text.ts';
  * @returns the new file and the inserted text.
  * @throws LockkeeperError USAGE if `changes` is an alias or not a list.
  */
-export function withLines(bytes: Buffer, lines: readonly NewLine[], remark: string): { readonly bytes: Buffer; readonly added: string } {
+export function appendLines(bytes: Buffer, lines: readonly NewLine[], comment: string): { readonly bytes: Buffer; readonly added: string } {
   const text = bytes.toString('utf8');
   const document = parseDocument(text, { keepSourceTokens: true, logLevel: 'silent', merge: true, uniqueKeys: false });
   const changes = isMap(document.contents) ? document.contents.get('changes', true) : undefined;
   if (!isSeq(changes) || !changes.srcToken || !changes.range) throw cannotAdd(lines);
-  const { at, added } = changes.srcToken.type === 'flow-collection' ? inBrackets(text, changes, lines) : inBlock(text, changes, lines, remark);
+  const { at, added } = changes.srcToken.type === 'flow-collection' ? insertInFlowList(text, changes, lines) : insertInBlockList(text, changes, lines, comment);
   const offset = Buffer.byteLength(text.slice(0, at));
   return { bytes: Buffer.concat([bytes.subarray(0, offset), Buffer.from(added), bytes.subarray(offset)]), added };
 }
@@ -23,7 +23,7 @@ interface Insertion {
   readonly added: string;
 }
 
-function inBrackets(text: string, changes: YAMLSeq, lines: readonly NewLine[]): Insertion {
+function insertInFlowList(text: string, changes: YAMLSeq, lines: readonly NewLine[]): Insertion {
   const token = changes.srcToken as Extract<typeof changes.srcToken, { type: 'flow-collection' }>;
   const close = token.end.find(({ type }) => type === 'flow-seq-end');
   const last = changes.items.at(-1) as { readonly range?: readonly [number, number, number] } | undefined;
@@ -35,7 +35,7 @@ function inBrackets(text: string, changes: YAMLSeq, lines: readonly NewLine[]): 
   return comma === undefined ? { at: last.range[1], added: `, ${written}` } : { at: comma, added: ` ${written},` };
 }
 
-function inBlock(text: string, changes: YAMLSeq, lines: readonly NewLine[], remark: string): Insertion {
+function insertInBlockList(text: string, changes: YAMLSeq, lines: readonly NewLine[], comment: string): Insertion {
   const token = changes.srcToken as Extract<typeof changes.srcToken, { type: 'block-seq' }>;
   const dash = token.items.at(-1)?.start.find(({ type }) => type === 'seq-item-ind');
   const last = changes.items.at(-1) as { readonly range?: readonly [number, number, number] } | undefined;
@@ -43,7 +43,7 @@ function inBlock(text: string, changes: YAMLSeq, lines: readonly NewLine[], rema
   const indent = text.slice(lineStart(text, dash.offset), dash.offset).replace(/^\uFEFF/, '');
   if (indent.trim() !== '') throw cannotAdd(lines);
   const newline = /\r?\n/.exec(text)?.[0] ?? '\n';
-  const block = [`# ${remark}`, ...lines.flatMap(blockLines)].map((line) => indent + line).join(newline);
+  const block = [`# ${comment}`, ...lines.flatMap(blockLines)].map((line) => indent + line).join(newline);
   const end = endOfItem(text, last.range[1]);
   const startsLine = end === lineStart(text, end);
   return { at: end, added: startsLine ? `${block}${newline}` : `${newline}${block}` };

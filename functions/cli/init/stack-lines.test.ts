@@ -15,7 +15,7 @@ async function init(files: Files, top = scratchFolder(), below = '.'): Promise<{
   const cwd = join(top, below);
   const parsed = parseCommandLine(['init'], '1');
   if ('text' in parsed) throw new Error(parsed.text);
-  const answer = await initialize(parsed.invocation, { cwd }, async () => ({
+  const result = await initialize(parsed.invocation, { cwd }, async () => ({
     exit: 0,
     document: { environment: 'preview', lines: [], drift: [] },
     text: () => '',
@@ -23,7 +23,7 @@ async function init(files: Files, top = scratchFolder(), below = '.'): Promise<{
   const plan = readFileSync(join(cwd, 'release.plan.yaml'), 'utf8');
   const changes: Record<string, unknown>[] = parse(plan).changes;
   const lines = Object.fromEntries(changes.map(({ id, adapter: _adapter, op: _op, environments: _environments, ...params }) => [id, params]));
-  return { lines, plan, text: answer.text({ paint: painter(false), colour: false, width: 100 }).replace(/\s+/g, ' ') };
+  return { lines, plan, text: result.text({ paint: painter(false), colour: false, width: 100 }).replace(/\s+/g, ' ') };
 }
 
 describe('init discovers', () => {

@@ -31,9 +31,9 @@ export function stackLines(cwd: string, hasOtherLines: boolean): StackLines {
     const id = freeId(stack.name, taken);
     const { path, workspace, stack: name, backend_config } = stack.params;
     const state = JSON.stringify([path, workspace, name, backend_config]);
-    const mistake = accepted.has(state) ? `it would share its state with line ${accepted.get(state)?.id}.` : mistakeIn(lineOf(stack, id, []));
-    if (mistake === undefined) accepted.set(state, { stack, id });
-    else notes.push([`No line was written for ${stack.name}: ${mistake}`, ...stack.notes].join(' '));
+    const problem = accepted.has(state) ? `it would share its state with line ${accepted.get(state)?.id}.` : validateLine(lineOf(stack, id, []));
+    if (problem === undefined) accepted.set(state, { stack, id });
+    else notes.push([`No line was written for ${stack.name}: ${problem}`, ...stack.notes].join(' '));
   }
   const idsOf = (name: string): string[] => [...accepted.values()].flatMap(({ stack, id }) => (stack.name === name ? [id] : []));
   const lines: NewLine[] = [];
@@ -100,7 +100,7 @@ const lineOf = ({ adapter, params }: FoundStack, id: string, after: readonly str
   params: { ...params, ...(after.length === 0 ? {} : { depends_on: after }) },
 });
 
-const mistakeIn = (line: NewLine): string | undefined => readPlan(`version: 1\nchanges: [${flowText(line)}]\n`, 'plan', registry).problems[0]?.message;
+const validateLine = (line: NewLine): string | undefined => readPlan(`version: 1\nchanges: [${flowText(line)}]\n`, 'plan', registry).problems[0]?.message;
 
 function freeId(name: string, taken: Set<string>): string {
   const slug = name

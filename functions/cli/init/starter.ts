@@ -1,4 +1,4 @@
-import type { Detected, Known } from './detect.ts';
+import type { Detected, KnownProvider } from './detect.ts';
 import { scalarText } from './line-text.ts';
 
 /** A starter plan file, and the placeholders that the user must fill in. */
@@ -12,10 +12,10 @@ export interface Starter {
 /** Used for ids that were not detected. Real providers reject them. */
 const placeholders = { neon: 'fill-in-the-neon-project-id', vercel: 'fill-in-the-vercel-project' } as const;
 
-const mostProposed = 20;
+const maxSuggestedVariables = 20;
 
 /** Variables that belong to Lockkeeper or a provider's tooling rather than to the application. */
-const notTheApplications = /^(NEON_|VERCEL_|LOCKKEEPER_|NODE_ENV$|PORT$|CI$)/;
+const toolingVariables = /^(NEON_|VERCEL_|LOCKKEEPER_|NODE_ENV$|PORT$|CI$)/;
 
 /** Generates a plan file for the detected providers. It is valid even with its placeholders. */
 export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 'ids' | 'variables'>, stackRows: readonly string[] = []): Starter {
@@ -30,7 +30,7 @@ export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 
     return { text: [...head, ...stackRows.slice(1), ''].join('\n'), todo: [], assumed: false };
   }
   const assumed = found.length === 0;
-  const has = (id: Known): boolean => (assumed ? id !== 'clerk' : found.some((one) => one.id === id));
+  const has = (id: KnownProvider): boolean => (assumed ? id !== 'clerk' : found.some((one) => one.id === id));
   const neon = has('neon');
   // A plan needs a line, and an application with Clerk needs its keys as variables.
   const vercel = has('vercel') || has('clerk');
@@ -96,8 +96,8 @@ function branchOutput(name: string): string | undefined {
 }
 
 function variablesLine(neon: boolean, variables: readonly string[]): string[] {
-  const ofBranch = [...new Set(['DATABASE_URL', ...variables])].filter(branchOutput);
-  const proposed = variables.filter((name) => !notTheApplications.test(name) && !(neon && ofBranch.includes(name))).slice(0, mostProposed);
+  const databaseVariables = [...new Set(['DATABASE_URL', ...variables])].filter(branchOutput);
+  const proposed = variables.filter((name) => !toolingVariables.test(name) && !(neon && databaseVariables.includes(name))).slice(0, maxSuggestedVariables);
   return [
     '  # Environment variables for each preview. Secrets are referenced here and resolved when a run starts.',
     '  - id: env',
@@ -105,7 +105,7 @@ function variablesLine(neon: boolean, variables: readonly string[]): string[] {
     '    op: env',
     '    environments: [preview]',
     '    sensitive: true # Vercel never shows these values again; a list of names limits it to those',
-    ...(neon ? ['    values:', ...ofBranch.map((name) => `      ${name}: { from: db.${branchOutput(name)} }`)] : ['    # values:']),
+    ...(neon ? ['    values:', ...databaseVariables.map((name) => `      ${name}: { from: db.${branchOutput(name)} }`)] : ['    # values:']),
     ...proposed.map((name) => `      # ${name}: { secret: env://${name} }`),
     ...(neon || proposed.length > 0 ? [] : ['    #   NAME: { secret: env://NAME }']),
   ];

@@ -14,7 +14,7 @@ export interface Reporter {
 }
 
 /** What a front end supplies to commands and backends in place of process state. */
-export interface Surroundings {
+export interface Context {
   /** The project folder. Relative paths in the input are resolved against it. */
   readonly cwd: string;
   readonly environment: Readonly<Record<string, string | undefined>>;

@@ -5,7 +5,7 @@ import type { RunOptions } from '../../../shared/model/run/run.ts';
 
 /** The commands that start a run. */
 export type RunCommand = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover';
-export type LineCommand = Said['verb'];
+export type LineVerb = Said['verb'];
 export type VerdictCommand = 'approve' | 'reject';
 
 export type FreezeCommand = 'freeze' | 'unfreeze';
@@ -60,7 +60,7 @@ export interface Invocation {
   readonly failOnDrift?: boolean;
 }
 
-export const saidOf = ({ line = '', until, reason }: Pick<Invocation, 'line' | 'until' | 'reason'>, verb: LineCommand): Said => ({
+export const buildLineCommand = ({ line = '', until, reason }: Pick<Invocation, 'line' | 'until' | 'reason'>, verb: LineVerb): Said => ({
   verb,
   line,
   ...(until === undefined ? {} : { until }),

@@ -12,7 +12,7 @@ export interface Screen {
 }
 
 /** A command's result as data, with functions that render it as text. */
-export interface Answer {
+export interface CommandResult {
   readonly exit: number;
   /** Set exactly when `exit` is not 0. */
   readonly problem?: Problem;
@@ -26,4 +26,4 @@ export interface Answer {
 }
 
 /** Marks a result as successful, for commands such as `cancel` whose purpose is to stop a run. */
-export const asSuccess = ({ problem: _problem, ...result }: Answer): Answer => ({ ...result, exit: 0 });
+export const asSuccess = ({ problem: _problem, ...result }: CommandResult): CommandResult => ({ ...result, exit: 0 });

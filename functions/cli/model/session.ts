@@ -17,7 +17,7 @@ export interface Session {
 }
 
 /** A session that can be reopened if the process that serves the state exits. */
-export interface LastingSession {
+export interface RecoverableSession {
   current(): Session;
   /** Call after a failed read. Returns true if a new session was opened, so that the read can be retried. */
   recover(): Promise<boolean>;

@@ -5,10 +5,10 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import type { PendingApproval } from '../../../shared/store/approvals/find-request.ts';
 import type { Screen } from '../model/result.ts';
-import { type Typed, withFlags } from './next-command.ts';
+import { type HintFlags, withFlags } from './next-command.ts';
 
 /** A pending approval, as `runs` and `show` list it. */
-export interface ListedQuestion {
+export interface ListedApproval {
   readonly digest: string;
   readonly expiresAt: string;
   readonly run: string;
@@ -24,7 +24,7 @@ export interface ListedQuestion {
   readonly frozen?: Freeze;
 }
 
-export const listedQuestion = ({ digest, expiresAt, run }: PendingApproval, frozen?: Freeze): ListedQuestion => ({
+export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, frozen?: Freeze): ListedApproval => ({
   digest,
   expiresAt: new Date(expiresAt).toISOString(),
   run: run.id,
@@ -39,17 +39,17 @@ export const listedQuestion = ({ digest, expiresAt, run }: PendingApproval, froz
 export const runKindOf = ({ kind, intent, options }: Pick<Run, 'kind' | 'intent' | 'options'>): string =>
   options.undo === undefined ? (kind ?? intent) : 'undo';
 
-function approvalsOf({ question, approvals, required = 1 }: PendingApproval['run']): Pick<ListedQuestion, 'approvals' | 'approved'> {
+function approvalsOf({ question, approvals, required = 1 }: PendingApproval['run']): Pick<ListedApproval, 'approvals' | 'approved'> {
   const given = approvals && approvals.q === question?.q ? { by: approvals.by, required: approvals.required } : { by: [], required };
   return { ...(given.required > 1 && { approvals: given }), ...(given.by.length >= given.required && { approved: given.by }) };
 }
 
 /** Formats `? 3f2a9c81e4d0  apply    production/main  until 2026-01-06 09:00 UTC  run 5d41402abc4b`, followed by the next commands. */
-function questionTexts(question: ListedQuestion, { paint }: Pick<Screen, 'paint'>, typed: Typed): string[] {
+function approvalRows(question: ListedApproval, { paint }: Pick<Screen, 'paint'>, flags: HintFlags): string[] {
   const { digest, expiresAt, run, kind, environment, scope, approvals, approved, frozen } = question;
   const place = `${plain(environment)}/${plain(scope)}`;
   const row = `  ${paint('open', '?')} ${digest.slice(0, 12)}  ${kind.padEnd(7)}  ${place}  until ${formatUtc(expiresAt)}  run ${run.slice(0, 12)}`;
-  const command = (words: string): string => `      ${withFlags(`\`lockkeeper ${words}\``, typed).slice(1, -1)}`;
+  const command = (args: string): string => `      ${withFlags(`\`lockkeeper ${args}\``, flags).slice(1, -1)}`;
   const short = digest.slice(0, 12);
   if (!approved) {
     const some = approvals ? [`      approved by ${approvals.by.length} of ${approvals.required}`] : [];
@@ -57,13 +57,13 @@ function questionTexts(question: ListedQuestion, { paint }: Pick<Screen, 'paint'
   }
   const by = approved.length > 0 ? `Approved by ${approved.map((name) => plain(name)).join(', ')}` : 'Approved';
   if (!frozen) return [row, `      ${by}; about to resume`];
-  const early = Date.parse(frozen.until) > Date.parse(expiresAt) ? ', but the plan expires first' : '';
-  return [row, `      ${by}; waiting for the freeze to end${early}`, command(`unfreeze ${frozen.environment}`), command(`withdraw ${short}`)];
+  const expiry = Date.parse(frozen.until) > Date.parse(expiresAt) ? ', but the plan expires first' : '';
+  return [row, `      ${by}; waiting for the freeze to end${expiry}`, command(`unfreeze ${frozen.environment}`), command(`withdraw ${short}`)];
 }
 
-export function questionsTexts(questions: readonly ListedQuestion[], screen: Pick<Screen, 'paint'>, typed: Typed): string[] {
-  const rows = (title: string, listed: readonly ListedQuestion[]) =>
-    listed.length === 0 ? [] : [title, ...listed.flatMap((one) => questionTexts(one, screen, typed)), ''];
+export function approvalSections(questions: readonly ListedApproval[], screen: Pick<Screen, 'paint'>, flags: HintFlags): string[] {
+  const rows = (title: string, listed: readonly ListedApproval[]) =>
+    listed.length === 0 ? [] : [title, ...listed.flatMap((one) => approvalRows(one, screen, flags)), ''];
   return [
     ...rows(
       'Waiting for approval:',

@@ -7,7 +7,7 @@ import type { Progress } from '../model/context.ts';
 import type { Screen } from '../model/result.ts';
 import { createProgress } from './progress.ts';
 
-export interface Way {
+export interface OutputStream {
   write(text: string): unknown;
   readonly isTTY?: boolean;
   readonly columns?: number;
@@ -23,15 +23,15 @@ export interface Console {
   /** Writes one line to stderr. */
   note(text: string): void;
   /** Renders an error for stderr. */
-  complain(text: (screen: Screen) => string): void;
+  error(text: (screen: Screen) => string): void;
   readonly progress: Progress;
   /** Flushes text that was buffered because it could be the start of a secret. */
   end(): void;
 }
 
 export interface ConsoleOptions {
-  readonly stdout: Way;
-  readonly stderr: Way;
+  readonly stdout: OutputStream;
+  readonly stderr: OutputStream;
   readonly redactor: Redactor;
   /** False disables color on a terminal too (`NO_COLOR`). */
   readonly colour: boolean;
@@ -56,7 +56,7 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
       progress.clear();
       err.write(`${wrapLines(text, columnsOf(stderr))}\n`);
     },
-    complain(text) {
+    error(text) {
       progress.clear();
       err.write(wrapLines(text(screenOf(stderr, colour)), columnsOf(stderr)));
     },
@@ -71,9 +71,14 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
 
 const withoutUrlPasswords = (_key: string, value: unknown): unknown => (typeof value === 'string' ? maskUrlPasswords(value) : value);
 
-const columnsOf = (way: Way): number => (way.isTTY === true ? (way.columns ?? defaultWidth) : Number.POSITIVE_INFINITY);
+const columnsOf = (stream: OutputStream): number => (stream.isTTY === true ? (stream.columns ?? defaultWidth) : Number.POSITIVE_INFINITY);
 
-function screenOf(way: Way, colour: boolean): Screen {
-  const coloured = colour && way.isTTY === true;
-  return { paint: painter(coloured), colour: coloured, width: way.columns ?? defaultWidth, ...(way.isTTY === true ? { columns: columnsOf(way) } : {}) };
+function screenOf(stream: OutputStream, colour: boolean): Screen {
+  const coloured = colour && stream.isTTY === true;
+  return {
+    paint: painter(coloured),
+    colour: coloured,
+    width: stream.columns ?? defaultWidth,
+    ...(stream.isTTY === true ? { columns: columnsOf(stream) } : {}),
+  };
 }

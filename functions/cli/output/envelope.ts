@@ -1,13 +1,13 @@
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/errors/quoted.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 
 /** The output of `--json`. `ok` is true exactly when the exit code is 0; otherwise `error` is set. */
 export type Envelope =
   | { readonly ok: true; readonly command: string }
   | { readonly ok: false; readonly command: string | null; readonly error: { readonly code: string; readonly message: string; readonly hint?: string } };
 
-export function envelopeOf(command: string, { exit, problem, document }: Pick<Answer, 'exit' | 'problem' | 'document'>): Envelope {
+export function buildEnvelope(command: string, { exit, problem, document }: Pick<CommandResult, 'exit' | 'problem' | 'document'>): Envelope {
   const fields = Object.entries(withErrorCodes(document)).filter(([name]) => !['ok', 'command', 'error'].includes(name));
   if (exit === 0) return { ok: true, command, ...Object.fromEntries(fields) };
   const error = errorOf(problem ?? { code: 'INTERNAL', message: `The command exited with ${exit} without reporting an error.` });
@@ -15,7 +15,7 @@ export function envelopeOf(command: string, { exit, problem, document }: Pick<An
 }
 
 /** Copies each line's problem code to `errorCode`, in plans and receipts. */
-function withErrorCodes(document: Answer['document']): Answer['document'] {
+function withErrorCodes(document: CommandResult['document']): CommandResult['document'] {
   const { lines, receipt } = document;
   const coded = (line: unknown): unknown => (isPlainMap(line) && isPlainMap(line['problem']) ? { ...line, errorCode: line['problem']['code'] } : line);
   return { ...document, ...(Array.isArray(lines) && { lines: lines.map(coded) }), ...(isPlainMap(receipt) && { receipt: withErrorCodes(receipt) }) };

@@ -63,7 +63,11 @@ it('an approved but frozen run explains how it resumes', () => {
   const ends = 'To end the freeze early, run `lockkeeper unfreeze production`.';
   const next = 'After the freeze, the next plan or apply in this folder resumes the run.';
   expect(problemOfReport(kept, here)).toEqual({ code: 'FROZEN', message, hint: `${next} ${ends}` });
-  expect(problemOfReport(kept, { ...here, sim: false, stack: 'lockkeeper' })).toEqual({ code: 'FROZEN', message, hint: `The run resumes automatically after the freeze. ${ends}` });
+  expect(problemOfReport(kept, { ...here, sim: false, stack: 'lockkeeper' })).toEqual({
+    code: 'FROZEN',
+    message,
+    hint: `The run resumes automatically after the freeze. ${ends}`,
+  });
   expect(problemOfReport(reportOf({ status: 'awaiting', frozen, question }), here)).toMatchObject({ code: 'ENV_NOT_APPROVED' });
 });
 

@@ -6,9 +6,9 @@ import { approvalsText, blockingFreeze, expiresDuringFreeze, retryApprovalHint }
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { failedLines, waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { frozenProblem } from '../../../shared/store/freezes/active-freeze.ts';
-import { answersTo, goesOnText, type Typed } from './next-command.ts';
+import { afterFreezeText, decisionCommands, type HintFlags } from './next-command.ts';
 
-export const byStatus: Readonly<Record<RunStatus, number>> = {
+export const exitCodeByStatus: Readonly<Record<RunStatus, number>> = {
   complete: 0,
   partial: 0,
   awaiting: 2,
@@ -28,12 +28,12 @@ export const interruptedExit = 130;
 export function exitOfReport(report: RunReport): number {
   if (report.problem && report.lines.length === 0) return codes[report.problem.code].exit;
   if (waitsForManualStep(report)) return codes.MANUAL_STEP_PENDING.exit;
-  return byStatus[report.status];
+  return exitCodeByStatus[report.status];
 }
 
 /** Picks the problem that explains a nonzero exit code. */
-export function problemOfReport(report: RunReport, typed?: Typed): Problem {
-  const decided = problemOfQuestion(report, typed);
+export function problemOfReport(report: RunReport, flags?: HintFlags): Problem {
+  const decided = approvalProblem(report, flags);
   if (decided) return decided;
   const waiting = waitsForManualStep(report) ? report.lines.find((line) => line.manual)?.problem : undefined;
   const found = waiting ?? report.problem ?? failedLines(report)[0]?.problem ?? report.lines.find((line) => line.problem)?.problem;
@@ -41,25 +41,25 @@ export function problemOfReport(report: RunReport, typed?: Typed): Problem {
 }
 
 /** Explains a run that is awaiting approval, blocked by a freeze, rejected or expired. */
-function problemOfQuestion(report: RunReport, typed?: Typed): Problem | undefined {
+function approvalProblem(report: RunReport, flags?: HintFlags): Problem | undefined {
   const { status, kind, run, question, decisions, stays, problem } = report;
   const plan = question ? `plan ${question.digest.slice(0, 12)}` : 'the plan';
-  const kept = blockingFreeze(report);
-  if (kept) {
-    const { code, message } = frozenProblem(kept);
+  const freeze = blockingFreeze(report);
+  if (freeze) {
+    const { code, message } = frozenProblem(freeze);
     return {
       code,
-      message: `${capital(plan)} is approved, but ${message}`,
+      message: `${capitalize(plan)} is approved, but ${message}`,
       hint: expiresDuringFreeze(report)
-        ? `The plan expires at ${formatUtc(question?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper unfreeze ${kept.environment}\`. Otherwise, ${retryApprovalHint(report)}`
-        : `${typed ? `${goesOnText(typed)} ` : ''}To end the freeze early, run \`lockkeeper unfreeze ${kept.environment}\`.`,
+        ? `The plan expires at ${formatUtc(question?.expiresAt ?? '')}, before the freeze ends. To end the freeze early, run \`lockkeeper unfreeze ${freeze.environment}\`. Otherwise, ${retryApprovalHint(report)}`
+        : `${flags ? `${afterFreezeText(flags)} ` : ''}To end the freeze early, run \`lockkeeper unfreeze ${freeze.environment}\`.`,
     };
   }
   if (status === 'awaiting') {
-    const commands = typed && question && answersTo(question.digest, typed);
+    const commands = flags && question && decisionCommands(question.digest, flags);
     const hint = commands ? { hint: `Run \`${commands.approve}\` or \`${commands.reject}\`.` } : {};
     const approved = question && question.approvedBy !== undefined ? approvalsText(question) : undefined;
-    const message = approved === undefined ? `${capital(plan)} is waiting for approval.` : `${capital(plan)} needs more approvals: ${approved}.`;
+    const message = approved === undefined ? `${capitalize(plan)} is waiting for approval.` : `${capitalize(plan)} needs more approvals: ${approved}.`;
     return { code: 'ENV_NOT_APPROVED', message, ...hint };
   }
   const nothing = `Nothing was ${isRemoval(kind) ? 'removed' : 'applied'}.`;
@@ -70,14 +70,14 @@ function problemOfQuestion(report: RunReport, typed?: Typed): Problem | undefine
     return { code: 'REJECTED', message: `${who} rejected ${plan}.`, hint };
   }
   if (status !== 'expired') return undefined;
-  return { code: 'EXPIRED', message: whyExpired(plan, problem, decisions), hint };
+  return { code: 'EXPIRED', message: expiryMessage(plan, problem, decisions), hint };
 }
 
 /** If the plan was approved in time, the run's problem says what blocked it. */
-function whyExpired(plan: string, problem: Problem | undefined, decisions: RunReport['decisions'] = []): string {
-  if (problem?.code === 'FROZEN') return `${capital(plan)} was approved, but expired during a freeze: ${problem.message}`;
+function expiryMessage(plan: string, problem: Problem | undefined, decisions: RunReport['decisions'] = []): string {
+  if (problem?.code === 'FROZEN') return `${capitalize(plan)} was approved, but expired during a freeze: ${problem.message}`;
   if (problem?.code === 'EXPIRED') return problem.message;
-  return `${capital(plan)} expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}.`;
+  return `${capitalize(plan)} expired without ${decisions.length > 0 ? 'enough approvals' : 'approval'}.`;
 }
 
-const capital = (words: string): string => `${words[0]?.toUpperCase()}${words.slice(1)}`;
+const capitalize = (text: string): string => `${text[0]?.toUpperCase()}${text.slice(1)}`;

@@ -5,15 +5,15 @@ import type { Console } from './console.ts';
  * debug mode.
  * @returns the emulator's debug logger.
  */
-export function functionOutput(stdout: NodeJS.WriteStream, console: Pick<Console, 'note'>, debug: boolean): (message: string, error?: unknown) => void {
-  const passOn = stdout.write.bind(stdout);
-  const take = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
+export function captureFunctionOutput(stdout: NodeJS.WriteStream, console: Pick<Console, 'note'>, debug: boolean): (message: string, error?: unknown) => void {
+  const originalWrite = stdout.write.bind(stdout);
+  const capture = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
     const text = typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString('utf8');
     for (const line of text.split('\n').filter((one) => one !== '')) if (debug || isError(line)) console.note(debug ? line : shortened(line));
     const done = rest.find((one) => typeof one === 'function');
-    return passOn('', ...(done ? [done as () => void] : []));
+    return originalWrite('', ...(done ? [done as () => void] : []));
   };
-  stdout.write = take as typeof stdout.write;
+  stdout.write = capture as typeof stdout.write;
   return (message, error) => {
     if (debug) console.note(error === undefined ? message : `${message}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
   };

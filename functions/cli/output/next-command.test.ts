@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { answersTo, type Typed, withFlags } from './next-command.ts';
+import { decisionCommands, type HintFlags, withFlags } from './next-command.ts';
 
 const digest = '3f2a9c81e4d0b6a7'.repeat(4);
 
-it.each<[Partial<Typed>, string]>([
+it.each<[Partial<HintFlags>, string]>([
   [{}, ''],
   [{ sim: true }, ' --sim'],
   [{ local: true, stateDir: '../state/of/it' }, ' --local --state-dir ../state/of/it'],
   [{ stateDir: "it's; rm -rf $HOME" }, ` --state-dir 'it'\\''s; rm -rf $HOME'`],
   [{ stack: 'Lockkeeper' }, ' --stack Lockkeeper'],
 ])('repeats the backend flags in suggested commands: %j', (typed, flags) => {
-  expect(answersTo(digest, { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual({
+  expect(decisionCommands(digest, { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual({
     approve: `lockkeeper approve 3f2a9c81e4d0${flags}`,
     reject: `lockkeeper reject 3f2a9c81e4d0${flags}`,
   });
@@ -28,17 +28,17 @@ it.each([
 });
 
 it('adds scope flags only to scoped commands that have none', () => {
-  const typed: Typed = { sim: true, local: false, stateDir: '.lockkeeper', env: 'staging', branch: 'feat/x' };
-  const said = '`lockkeeper prune`, `lockkeeper adopt site --branch site`, `lockkeeper log 3f2a`';
-  expect(withFlags(said, typed)).toBe(
+  const flags: HintFlags = { sim: true, local: false, stateDir: '.lockkeeper', env: 'staging', branch: 'feat/x' };
+  const output = '`lockkeeper prune`, `lockkeeper adopt site --branch site`, `lockkeeper log 3f2a`';
+  expect(withFlags(output, flags)).toBe(
     '`lockkeeper prune --env staging --branch feat/x --sim`, `lockkeeper adopt site --branch site --sim`, `lockkeeper log 3f2a --sim`',
   );
 });
 
 it('adds --plan even if the command has scope flags', () => {
-  const typed: Typed = { sim: true, local: false, stateDir: '.lockkeeper', plan: 'other.plan.yaml' };
-  expect(withFlags('`lockkeeper reconcile site --branch feat`, `lockkeeper plan --plan this.yaml`, `lockkeeper log 3f2a`', typed)).toBe(
+  const flags: HintFlags = { sim: true, local: false, stateDir: '.lockkeeper', plan: 'other.plan.yaml' };
+  expect(withFlags('`lockkeeper reconcile site --branch feat`, `lockkeeper plan --plan this.yaml`, `lockkeeper log 3f2a`', flags)).toBe(
     '`lockkeeper reconcile site --branch feat --plan other.plan.yaml --sim`, `lockkeeper plan --plan this.yaml --sim`, `lockkeeper log 3f2a --sim`',
   );
-  expect(withFlags('`lockkeeper plan`', { ...typed, plan: 'release.plan.yaml' })).toBe('`lockkeeper plan --sim`');
+  expect(withFlags('`lockkeeper plan`', { ...flags, plan: 'release.plan.yaml' })).toBe('`lockkeeper plan --sim`');
 });

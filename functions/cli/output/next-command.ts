@@ -4,9 +4,9 @@ import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Invocation } from '../model/input.ts';
 
 /** The flags that a suggested command must repeat to act on the same state. */
-export type Typed = Pick<Invocation, 'sim' | 'stateDir' | 'stack' | 'local'> & Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan'>>;
+export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'stack' | 'local'> & Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan'>>;
 
-export interface AnswerCommands {
+export interface DecisionCommands {
   readonly approve: string;
   readonly reject: string;
 }
@@ -14,20 +14,20 @@ export interface AnswerCommands {
 /** The shortest digest prefix that commands accept. */
 const digits = 12;
 
-export function answersTo(digest: string, typed: Typed): AnswerCommands {
-  const rest = `${digest.slice(0, digits)}${flagsOf(typed)}`;
+export function decisionCommands(digest: string, given: HintFlags): DecisionCommands {
+  const rest = `${digest.slice(0, digits)}${targetFlags(given)}`;
   return { approve: `lockkeeper approve ${rest}`, reject: `lockkeeper reject ${rest}` };
 }
 
 /** An installation resumes runs by itself. Local runs advance only while a command is running. */
-export const goesOnText = ({ stack }: Typed): string =>
+export const afterFreezeText = ({ stack }: HintFlags): string =>
   stack === undefined ? 'After the freeze, the next plan or apply in this folder resumes the run.' : 'The run resumes automatically after the freeze.';
 
-const aboutState =
+const suggestedCommand =
   /`(lockkeeper (absorb|accept|adopt|apply|approve|cancel|confirm|destroy|diff|drift|freeze|log|plan|prune|receipt|recover|reconcile|recreate|reject|retry|runs|show|tool-output|undo|unfreeze|unsaved-state|withdraw)\b[^`]*)`/g;
 
 /** Commands that also need the scope and plan file flags. */
-const aboutPlace: ReadonlySet<string> = new Set([
+const scopedCommands: ReadonlySet<string> = new Set([
   'absorb',
   'accept',
   'adopt',
@@ -43,18 +43,18 @@ const aboutPlace: ReadonlySet<string> = new Set([
 ]);
 
 /** Adds the user's flags to each backquoted `lockkeeper` command in a text, so that it can be pasted. Keeps flags that a command already has. */
-export function withFlags(text: string, typed: Typed): string {
-  return text.replaceAll(aboutState, (_whole, command: string, verb: string) => {
-    const place = aboutPlace.has(verb) && !/ --(env|branch|pr)\b/.test(command) ? placeFlags(typed) : '';
-    const file = aboutPlace.has(verb) && !/ --plan\b/.test(command) ? planFlag(typed) : '';
-    return `\`${command}${place}${file}${/ --(sim|stack|state-dir)\b/.test(command) ? '' : flagsOf(typed)}\``;
+export function withFlags(text: string, given: HintFlags): string {
+  return text.replaceAll(suggestedCommand, (_whole, command: string, verb: string) => {
+    const scope = scopedCommands.has(verb) && !/ --(env|branch|pr)\b/.test(command) ? scopeFlags(given) : '';
+    const file = scopedCommands.has(verb) && !/ --plan\b/.test(command) ? planFlag(given) : '';
+    return `\`${command}${scope}${file}${/ --(sim|stack|state-dir)\b/.test(command) ? '' : targetFlags(given)}\``;
   });
 }
 
 /** Applies `withFlags` to every message in a report. */
-export function reportAsTyped(report: RunReport, typedHere: Typed): RunReport {
-  const typed = { ...typedHere, ...placeOfReport(report) };
-  const text = (said: string): string => withFlags(said, typed);
+export function reportWithFlags(report: RunReport, given: HintFlags): RunReport {
+  const scoped = { ...given, ...scopeOfReport(report) };
+  const text = (message: string): string => withFlags(message, scoped);
   const problem = (one: Problem): Problem => ({ ...one, message: text(one.message), hint: text(one.hint ?? codes[one.code].hint) });
   return {
     ...report,
@@ -64,30 +64,30 @@ export function reportAsTyped(report: RunReport, typedHere: Typed): RunReport {
     lines: report.lines.map((line) => ({
       ...line,
       ...(line.problem ? { problem: problem(line.problem) } : {}),
-      ...(line.notes ? { notes: Object.fromEntries(Object.entries(line.notes).map(([name, said]) => [name, text(said)])) } : {}),
-      ...(line.manual?.confirm === undefined ? {} : { manual: { ...line.manual, confirm: `${line.manual.confirm}${flagsOf(typed)}` } }),
+      ...(line.notes ? { notes: Object.fromEntries(Object.entries(line.notes).map(([name, message]) => [name, text(message)])) } : {}),
+      ...(line.manual?.confirm === undefined ? {} : { manual: { ...line.manual, confirm: `${line.manual.confirm}${targetFlags(scoped)}` } }),
     })),
   };
 }
 
 /** Prefers the report's scope, because the user may be on another branch. */
-const placeOfReport = ({ environment, pullRequest }: RunReport): Partial<Typed> => ({
+const scopeOfReport = ({ environment, pullRequest }: RunReport): Partial<HintFlags> => ({
   ...(environment === 'preview' ? {} : { env: environment }),
   ...(pullRequest === undefined ? {} : { pr: pullRequest }),
 });
 
-function placeFlags({ env, branch, pr }: Typed): string {
+function scopeFlags({ env, branch, pr }: HintFlags): string {
   const flags = [...(env === undefined || env === 'preview' ? [] : ['--env', quoted(env)]), ...(pr === undefined ? branchFlag(branch) : ['--pr', String(pr)])];
   return flags.map((flag) => ` ${flag}`).join('');
 }
 
-const planFlag = ({ plan }: Typed): string => (plan === undefined || plan === usualPlan ? '' : ` --plan ${quoted(plan)}`);
+const planFlag = ({ plan }: HintFlags): string => (plan === undefined || plan === defaultPlanPath ? '' : ` --plan ${quoted(plan)}`);
 
-const usualPlan = 'release.plan.yaml';
+const defaultPlanPath = 'release.plan.yaml';
 
 const branchFlag = (branch: string | undefined): string[] => (branch === undefined ? [] : ['--branch', quoted(branch)]);
 
-function flagsOf({ sim, local, stateDir, stack }: Typed): string {
+function targetFlags({ sim, local, stateDir, stack }: HintFlags): string {
   const flags = [
     ...(sim ? ['--sim'] : []),
     ...(local ? ['--local'] : []),

@@ -1,21 +1,21 @@
 import type { Invocation } from '../model/input.ts';
-import type { Answer } from '../model/result.ts';
+import type { CommandResult } from '../model/result.ts';
 import type { Console } from './console.ts';
-import { envelopeOf } from './envelope.ts';
+import { buildEnvelope } from './envelope.ts';
 import { errorText } from './problem-text.ts';
 
 /** Prints a command's result as text or as a JSON envelope. On a terminal, diagnostics come last so that they stay in view. */
-export function printResult(console: Console, { command, json }: Pick<Invocation, 'command' | 'json'>, result: Answer): void {
+export function printResult(console: Console, { command, json }: Pick<Invocation, 'command' | 'json'>, result: CommandResult): void {
   const { screen } = console;
   const interactive = !json && screen.columns !== undefined;
   if (!interactive) printDiagnostics(console, result);
-  if (json) console.document(envelopeOf(command, result));
+  if (json) console.document(buildEnvelope(command, result));
   else for (const piece of result.pieces?.(screen) ?? [result.text(screen)]) console.result(piece);
   if (interactive) printDiagnostics(console, result);
 }
 
-export function printDiagnostics(console: Console, result: Answer): void {
+export function printDiagnostics(console: Console, result: CommandResult): void {
   const { error, notes = [] } = result.diagnostics?.(console.screen) ?? {};
-  if (error) console.complain((screen) => errorText(error, screen));
+  if (error) console.error((screen) => errorText(error, screen));
   for (const note of notes) console.note(note);
 }

@@ -7,40 +7,40 @@ import { approversText } from '../../../shared/render/text/approval-text.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { waitsForManualStep } from '../../../shared/render/text/outcome.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
-import type { Answer, Screen } from '../model/result.ts';
+import type { CommandResult, Screen } from '../model/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
-import { answersTo, goesOnText, reportAsTyped, type Typed, withFlags } from './next-command.ts';
+import { afterFreezeText, decisionCommands, type HintFlags, reportWithFlags, withFlags } from './next-command.ts';
 
 /** Converts a run's report to a command result. */
-export function runAnswer(report: RunReport, typed: Typed, facts?: PlanFacts): Answer {
+export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts): CommandResult {
   const exit = exitOfReport(report);
-  const asks = report.status === 'awaiting' ? report.question : undefined;
-  const commands = asks && answersTo(asks.digest, typed);
+  const pending = report.status === 'awaiting' ? report.question : undefined;
+  const commands = pending && decisionCommands(pending.digest, flags);
   return {
     exit,
-    ...(exit === 0 ? {} : { problem: problemOfReport(report, typed) }),
-    document: { ...documentOf(report, facts), ...(asks ? { run: report.run, digest: asks.digest, expiresAt: asks.expiresAt, commands } : {}) },
+    ...(exit === 0 ? {} : { problem: problemOfReport(report, flags) }),
+    document: { ...documentOf(report, facts), ...(pending ? { run: report.run, digest: pending.digest, expiresAt: pending.expiresAt, commands } : {}) },
     text: (screen) =>
-      renderTerminal(reportAsTyped(report, typed), {
+      renderTerminal(reportWithFlags(report, flags), {
         ...screen,
-        asTyped: (said) => withFlags(said, typed),
-        ...(commands ? { commands, goesOn: goesOnText(typed), ...decidesOf(asks, typed) } : {}),
+        asTyped: (text) => withFlags(text, flags),
+        ...(commands ? { commands, goesOn: afterFreezeText(flags), ...approverOption(pending, flags) } : {}),
       }) +
-      (report.status === 'partial' && !waitsForManualStep(report) ? goesOn : '') +
+      (report.status === 'partial' && !waitsForManualStep(report) ? resumeHint : '') +
       (report.kind === 'plan' && facts ? factsText(report, facts, screen) : ''),
   };
 }
 
 /** Marks a result as failed because `--wait` timed out. */
-export const lateAnswer = (answer: Answer, problem: Problem): Answer => ({
-  ...answer,
+export const withTimeout = (result: CommandResult, problem: Problem): CommandResult => ({
+  ...result,
   exit: codes[problem.code].exit,
   problem,
-  text: (screen) => `${answer.text(screen)}${screen.paint('bad', '!')} ${problemText(problem)}\n`,
+  text: (screen) => `${result.text(screen)}${screen.paint('bad', '!')} ${problemText(problem)}\n`,
 });
 
-function documentOf(report: RunReport, facts: PlanFacts | undefined): Answer['document'] {
+function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandResult['document'] {
   const { drift, warnings } = report;
   const todo = report.lines.flatMap(({ id, manual }) => (manual ? [{ line: id, ...manual }] : []));
   const manual = todo.length > 0 ? { manual: todo } : {};
@@ -50,10 +50,10 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): Answer['do
 }
 
 /** Local runs receive no webhooks, so the user must resume them. */
-const goesOn = 'To continue, run the same command again once the event has happened, or use apply with --wait.\n';
+const resumeHint = 'Run the same command again once the event has happened, or use apply with --wait.\n';
 
 /** Local runs cannot verify identity, so the policy's approvers are shown but not enforced. */
-function decidesOf(question: NonNullable<RunReport['question']>, { stack }: Typed): { decides: string } {
+function approverOption(question: NonNullable<RunReport['question']>, { stack }: HintFlags): { decides: string } {
   if (stack !== undefined) return { decides: approversText(question) };
   const { approvers } = question;
   if (!approvers || approvers.length === 0) return { decides: 'you (a local run needs only your approval)' };
@@ -63,8 +63,8 @@ function decidesOf(question: NonNullable<RunReport['question']>, { stack }: Type
 /** Warns if applying this plan would require approval or meet a held lease. */
 function factsText(report: RunReport, { requiresApproval, protects, lock }: PlanFacts, { paint, columns }: Screen): string {
   const where = protects.map((environment) => plain(environment)).join(', ');
-  const asks = requiresApproval && report.status !== 'failed' && report.lines.some(({ status }) => status !== 'unchanged');
-  const approval = asks ? `${paint('open', '?')} Changes to ${where} require approval. Apply will plan again and request approval of that plan.\n` : '';
+  const pending = requiresApproval && report.status !== 'failed' && report.lines.some(({ status }) => status !== 'unchanged');
+  const approval = pending ? `${paint('open', '?')} Changes to ${where} require approval. Apply will plan again and request approval of that plan.\n` : '';
   const held = lock ? `${paint('open', '?')} Run ${lock.holder} holds the lease of this scope (acquired ${lock.acquiredAt}, expires ${lock.expiresAt}).\n` : '';
   return wrapLines(approval + held, columns);
 }

@@ -6,9 +6,9 @@ import type { Painter } from '../../../shared/render/terminal/paint.ts';
 import type { Store } from '../model/session.ts';
 
 /** Decrypts an object with the caller's own access to the bucket. Undefined if there is none, or it has expired. @throws LockkeeperError SEAL_UNREADABLE */
-export async function readSealed({ objects }: Pick<Store, 'objects'>, sealed: EncryptedObjectRef | undefined): Promise<Buffer | undefined> {
-  const stored = sealed && (await objects.get(sealed.object));
-  return sealed && stored && decryptObject(stored.body, sealed);
+export async function readEncrypted({ objects }: Pick<Store, 'objects'>, reference: EncryptedObjectRef | undefined): Promise<Buffer | undefined> {
+  const stored = reference && (await objects.get(reference.object));
+  return reference && stored && decryptObject(stored.body, reference);
 }
 
 /** Keeps indentation and line length, and replaces the characters that could control a terminal. */

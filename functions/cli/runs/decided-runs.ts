@@ -5,17 +5,17 @@ import { findActiveFreeze } from '../../../shared/store/freezes/active-freeze.ts
 import type { Store } from '../model/session.ts';
 
 /** For local runs, one decision is enough regardless of the policy. */
-export async function isAnswered({ table }: Pick<Store, 'table'>, run: Run): Promise<boolean> {
+export async function hasDecision({ table }: Pick<Store, 'table'>, run: Run): Promise<boolean> {
   return (await readDecisions(table, { ...approvalRequestOf(run), run: run.id })).length > 0;
 }
 
-export async function isOnItsWay(store: Pick<Store, 'table' | 'clock'>, run: Run): Promise<boolean> {
-  return (await isAnswered(store, run)) && !(await findActiveFreeze(store, run));
+export async function isReadyToResume(store: Pick<Store, 'table' | 'clock'>, run: Run): Promise<boolean> {
+  return (await hasDecision(store, run)) && !(await findActiveFreeze(store, run));
 }
 
 /** Lists the runs that have a decision but are still in the awaiting phase. */
-export async function answeredRuns(store: Store, repository: string): Promise<Run[]> {
+export async function listDecidedRuns(store: Store, repository: string): Promise<Run[]> {
   const open = await listPendingApprovals(store, repository);
-  const answered = await Promise.all(open.map(async ({ run }) => ((await isAnswered(store, run)) ? [run] : [])));
-  return answered.flat();
+  const decided = await Promise.all(open.map(async ({ run }) => ((await hasDecision(store, run)) ? [run] : [])));
+  return decided.flat();
 }

@@ -4,12 +4,12 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import { runScope } from '../../../shared/model/run/run-scope.ts';
 import { isLive, readLease } from '../../../shared/store/lease/lease.ts';
 import type { Invocation } from '../model/input.ts';
-import type { LastingSession, Store } from '../model/session.ts';
-import type { Stayed, Staying } from './await-event.ts';
-import { untilOver } from './await-event.ts';
-import type { Patience } from './await-run.ts';
-import { defaultWait } from './await-run.ts';
-import { reportOfRun } from './run-report.ts';
+import type { RecoverableSession, Store } from '../model/session.ts';
+import type { PollOptions } from './poll-run.ts';
+import { defaultWaitSeconds } from './poll-run.ts';
+import { loadRunReport } from './run-report.ts';
+import type { EventWaitOptions, EventWaitResult } from './wait-for-events.ts';
+import { waitForEvents } from './wait-for-events.ts';
 
 export interface RunOutcome {
   readonly report: RunReport;
@@ -20,15 +20,15 @@ export interface RunOutcome {
 
 /** Reads the outcome of a paused or finished run. With `wait`, first waits for the events that the run needs. */
 export async function awaitOutcome(
-  sessions: LastingSession,
+  sessions: RecoverableSession,
   paused: Run,
-  polling: Patience,
-  { wait, waitTimeout = defaultWait }: Pick<Invocation, 'wait' | 'waitTimeout'>,
-  options: Omit<Staying, 'seconds'> = {},
+  polling: PollOptions,
+  { wait, waitTimeout = defaultWaitSeconds }: Pick<Invocation, 'wait' | 'waitTimeout'>,
+  options: Omit<EventWaitOptions, 'seconds'> = {},
 ): Promise<RunOutcome> {
-  const { run, problem }: Stayed = wait ? await untilOver(sessions, paused, polling, { ...options, seconds: waitTimeout }) : { run: paused };
+  const { run, problem }: EventWaitResult = wait ? await waitForEvents(sessions, paused, polling, { ...options, seconds: waitTimeout }) : { run: paused };
   const { store } = sessions.current();
-  return { report: await reportOfRun(store, run), facts: await planFacts(store, run), timeout: problem };
+  return { report: await loadRunReport(store, run), facts: await planFacts(store, run), timeout: problem };
 }
 
 /** Extra output of the `plan` command. */

@@ -7,7 +7,7 @@ import { withApprovalProgress } from '../../../shared/store/runs/reports.ts';
 import type { Store } from '../model/session.ts';
 
 /** Loads the report of a run's latest round, with its current approvals. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT, RECEIPT_VERSION */
-export async function reportOfRun(
+export async function loadRunReport(
   store: Pick<Store, 'objects' | 'table' | 'clock'>,
   run: Pick<Run, 'id' | 'phase' | 'report' | 'question' | 'approvals' | 'frozen' | 'repository' | 'environment' | 'protects'>,
 ): Promise<RunReport> {
@@ -17,9 +17,9 @@ export async function reportOfRun(
   const report = parseReport(stored.body, run.id);
   if (!run.question || report.status !== 'awaiting') return report;
   // Read the freeze directly, because the run's copy lags when a freeze starts or ends.
-  const { frozen: _told, ...parked } = run;
+  const { frozen: _recorded, ...awaiting } = run;
   const freeze = await findActiveFreeze(store, run);
-  return withApprovalProgress(report, freeze ? { ...parked, frozen: { ...freeze, q: run.question.q } } : parked);
+  return withApprovalProgress(report, freeze ? { ...awaiting, frozen: { ...freeze, q: run.question.q } } : awaiting);
 }
 
 function parseReport(body: string, run: string): RunReport {

@@ -7,7 +7,7 @@ import { listPendingApprovals } from '../../../../shared/store/approvals/find-re
 import { openWorkbench, repository } from '../../../../test/support/ports/workbench.ts';
 import { reportOf } from '../../../../test/support/reports/report.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
-import { askedFrom, endedBy } from './approval-notes.ts';
+import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 
 const plan = 'version: 1\n';
 let folder: string;
@@ -25,17 +25,17 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const file = (text: string) => ({ path: 'release.plan.yaml', bytes: Buffer.from(text) }) as PlanFile;
-const asked = reportOf({ status: 'awaiting', environment: 'production' });
+const request = reportOf({ status: 'awaiting', environment: 'production' });
 const release = (branch: string, scope: string) => ({ repository, folder, environment: 'production', scope, branch, sha });
 
 it('adds no note for a committed plan on the default branch, or when no approval is needed', async () => {
   const main = release(repository.defaultBranch, 'main');
-  expect(await askedFrom(asked, main, file(plan), folder)).toEqual([]);
-  expect(await askedFrom(reportOf(), release('feat', 'branch-feat'), file('other'), folder)).toEqual([]);
+  expect(await planSourceNotes(request, main, file(plan), folder)).toEqual([]);
+  expect(await planSourceNotes(reportOf(), release('feat', 'branch-feat'), file('other'), folder)).toEqual([]);
 });
 
 it('warns about an uncommitted plan file and a branch with its own ledger', async () => {
-  expect(await askedFrom(asked, release('feat', 'branch-feat'), file('other'), folder)).toEqual([
+  expect(await planSourceNotes(request, release('feat', 'branch-feat'), file('other'), folder)).toEqual([
     `release.plan.yaml differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`,
     `You are on branch feat. Scope branch-feat of production has its own ledger, separate from that of ${repository.defaultBranch}.`,
   ]);
@@ -54,7 +54,7 @@ it('lists only the approval requests that the run superseded', async () => {
   await ask('branch-y');
   const open = await listPendingApprovals(bench.world(), repository.id);
   const next = await ask('main');
-  expect(await endedBy(bench.world(), next, open)).toEqual([
+  expect(await supersededNotes(bench.world(), next, open)).toEqual([
     expect.stringMatching(new RegExp(`^This run supersedes plan [0-9a-f]{12} of run ${first.slice(0, 12)}, which can no longer be approved`)),
   ]);
 });

@@ -9,14 +9,19 @@ import type { Release } from '../../checkout/release.ts';
 import type { Store } from '../../model/session.ts';
 
 /** Warns the approver if the plan came from an uncommitted file, or from a branch with its own ledger. */
-export async function askedFrom(report: RunReport, { repository, branch, scope, sha }: Release, file: PlanFile | undefined, cwd: string): Promise<string[]> {
+export async function planSourceNotes(
+  report: RunReport,
+  { repository, branch, scope, sha }: Release,
+  file: PlanFile | undefined,
+  cwd: string,
+): Promise<string[]> {
   if (report.status !== 'awaiting') return [];
   const committed = file && (await committedFile(cwd, sha, relative(cwd, resolve(cwd, file.path))));
-  const isOwn = file !== undefined && committed !== file.bytes.toString('utf8').trim();
-  const beside = scope.startsWith('branch-') && branch !== repository.defaultBranch;
+  const isUncommitted = file !== undefined && committed !== file.bytes.toString('utf8').trim();
+  const isOtherBranch = scope.startsWith('branch-') && branch !== repository.defaultBranch;
   return [
-    ...(isOwn ? [`${plain(file.path)} differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`] : []),
-    ...(beside
+    ...(isUncommitted ? [`${plain(file.path)} differs from commit ${sha.slice(0, 7)}. This plan uses the file in your working tree.`] : []),
+    ...(isOtherBranch
       ? [
           `You are on branch ${plain(branch)}. Scope ${plain(scope)} of ${plain(report.environment)} has its own ledger, separate from that of ${repository.defaultBranch}.`,
         ]
@@ -25,12 +30,12 @@ export async function askedFrom(report: RunReport, { repository, branch, scope, 
 }
 
 /** Describes the approval requests that run `by` superseded. `open` lists those that were pending before it started. */
-export async function endedBy({ table }: Pick<Store, 'table'>, by: string, open: readonly PendingApproval[]): Promise<string[]> {
+export async function supersededNotes({ table }: Pick<Store, 'table'>, by: string, open: readonly PendingApproval[]): Promise<string[]> {
   const runs = await Promise.all(open.map(({ run }) => readRun(table, run.id)));
   return runs.flatMap((run, at) => {
     const why = run?.problem ?? run?.stopping?.problem;
-    const isOver = run?.outcome === 'superseded' || run?.stopping?.cause === 'superseded';
-    if (!run || !isOver || !why?.message.includes(by)) return [];
+    const isSuperseded = run?.outcome === 'superseded' || run?.stopping?.cause === 'superseded';
+    if (!run || !isSuperseded || !why?.message.includes(by)) return [];
     return [`This run supersedes plan ${open[at]?.digest.slice(0, 12)} of run ${run.id.slice(0, 12)}, which can no longer be approved.`];
   });
 }

@@ -7,9 +7,9 @@ import { manualClock } from '../../../../test/support/ports/manual-clock.ts';
 import { memoryObjects } from '../../../../test/support/ports/memory-objects.ts';
 import { memoryQueues } from '../../../../test/support/ports/memory-queues.ts';
 import { memoryTable } from '../../../../test/support/ports/memory-table.ts';
-import type { LastingSession, Store } from '../../model/session.ts';
-import { openRuns } from '../../runs/await-run.ts';
-import { finishLeftRuns, whenBusy } from './interrupted-runs.ts';
+import type { RecoverableSession, Store } from '../../model/session.ts';
+import { listActiveRuns } from '../../runs/poll-run.ts';
+import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 
 const clock = manualClock();
 const scope = 'r#main#preview#pr-1';
@@ -26,7 +26,7 @@ beforeEach(() => {
 });
 
 /** A session that starts now. */
-function session(holds: boolean): LastingSession {
+function session(holds: boolean): RecoverableSession {
   clock.advance(1_000);
   const current = { holds, store, since: clock.now(), close: async () => undefined, abandon: async () => undefined };
   return { current: () => current, recover: async () => false };
@@ -53,20 +53,20 @@ async function end(id: string): Promise<void> {
 }
 
 const note = (text: string) => void notes.push(text);
-const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
+const polling = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
 
 it('lists a run as active until it pauses or finishes', async () => {
   const id = await start();
-  expect((await openRuns(store)).map((run) => run.id)).toEqual([id]);
+  expect((await listActiveRuns(store)).map((run) => run.id)).toEqual([id]);
   await end(id);
-  expect(await openRuns(store)).toEqual([]);
+  expect(await listActiveRuns(store)).toEqual([]);
 });
 
 it('announces, wakes and waits for an interrupted run', async () => {
   const id = await start();
   const sessions = session(true);
   const before = queues.sent.length;
-  const finishing = finishLeftRuns(sessions, patience, note);
+  const finishing = resumeInterruptedRuns(sessions, polling, note);
   await expect.poll(() => queues.sent.length).toBeGreaterThan(before);
   await end(id);
   await finishing;
@@ -75,12 +75,12 @@ it('announces, wakes and waits for an interrupted run', async () => {
 
 it('resumes nothing while attached to another process', async () => {
   await start();
-  await finishLeftRuns(session(false), patience, note);
+  await resumeInterruptedRuns(session(false), polling, note);
   expect(notes).toEqual([]);
 });
 
 it('does not wait for a free lease', async () => {
-  expect(await whenBusy(session(true), scope, note)).toBe('fail');
+  expect(await chooseBusyPolicy(session(true), scope, note)).toBe('fail');
 });
 
 it('waits for a lease older than the session, and wakes its holder', async () => {
@@ -88,7 +88,7 @@ it('waits for a lease older than the session, and wakes its holder', async () =>
   await grantLease(store, scope, id);
   await end(id);
   const before = queues.sent.length;
-  expect(await whenBusy(session(true), scope, note)).toBe('wait');
+  expect(await chooseBusyPolicy(session(true), scope, note)).toBe('wait');
   expect(notes.join()).toContain('ended without releasing its lease');
   expect(queues.sent.slice(before)).toMatchObject([{ queue: 'control', message: { run: id } }]);
 });
@@ -97,12 +97,12 @@ it('does not wait for a lease that a live command holds', async () => {
   const sessions = session(true);
   clock.advance(1);
   await grantLease(store, scope, await start());
-  expect(await whenBusy(sessions, scope, note)).toBe('fail');
-  expect(await whenBusy(session(false), scope, note)).toBe('fail');
+  expect(await chooseBusyPolicy(sessions, scope, note)).toBe('fail');
+  expect(await chooseBusyPolicy(session(false), scope, note)).toBe('fail');
 });
 
 it('does not wait for an expired lease', async () => {
   await grantLease(store, scope, await start());
   clock.advance(timing.leaseTtl + 1);
-  expect(await whenBusy(session(true), scope, note)).toBe('fail');
+  expect(await chooseBusyPolicy(session(true), scope, note)).toBe('fail');
 });

@@ -2,25 +2,30 @@ import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { isLive, readLease } from '../../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
-import type { LastingSession } from '../../model/session.ts';
-import { openRuns, type Patience, untilRest } from '../../runs/await-run.ts';
-import { wakeParked } from './wake-awaiting.ts';
+import type { RecoverableSession } from '../../model/session.ts';
+import { listActiveRuns, type PollOptions, pollRun } from '../../runs/poll-run.ts';
+import { wakeAwaitingRuns } from './wake-awaiting.ts';
 
 /**
  * Finishes the runs of interrupted or killed commands, then wakes those awaiting approval. Does nothing if another process serves the state.
  * @param exceptDigest digest, or prefix, of the plan that this command is about to approve or reject.
  */
-export async function finishLeftRuns(sessions: LastingSession, patience: Patience, note: (text: string) => void, spared?: string): Promise<void> {
+export async function resumeInterruptedRuns(
+  sessions: RecoverableSession,
+  polling: PollOptions,
+  note: (text: string) => void,
+  exceptDigest?: string,
+): Promise<void> {
   if (!sessions.current().holds) return;
-  for (const run of await openRuns(sessions.current().store)) {
+  for (const run of await listActiveRuns(sessions.current().store)) {
     note(`Resuming interrupted run ${run.id.slice(0, 12)} (${run.intent} of ${run.environment}, ${run.scope}) first.`);
-    await untilRest(sessions, run.id, patience);
+    await pollRun(sessions, run.id, polling);
   }
-  await wakeParked(sessions, patience, note, spared);
+  await wakeAwaitingRuns(sessions, polling, note, exceptDigest);
 }
 
 /** Chooses whether a new run waits or fails if the scope's lease is held. A lease older than this session has no live holder, so it is worth waiting for. */
-export async function whenBusy(sessions: LastingSession, scope: string, note: (text: string) => void): Promise<'wait' | 'fail'> {
+export async function chooseBusyPolicy(sessions: RecoverableSession, scope: string, note: (text: string) => void): Promise<'wait' | 'fail'> {
   const { holds, since, store } = sessions.current();
   const lease = await readLease(store, scope);
   if (!holds || !lease || !isLive(lease, store.clock.now()) || lease.grantedAt >= since) return 'fail';

@@ -14,32 +14,32 @@ import { assertLineExists, overrideForLineCommand } from '../../../../shared/sto
 import { createRun, runIdOf } from '../../../../shared/store/runs/create-run.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
-import { namedStack } from '../../checkout/configured-installation.ts';
+import { configuredInstallation } from '../../checkout/configured-installation.ts';
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
-import { declaredIn, linesOf, readPlanFile } from '../../checkout/plan-file.ts';
+import { activeLines, declaredEnvironments, readPlanFile } from '../../checkout/plan-file.ts';
 import { defaultPlanName } from '../../checkout/plan-name.ts';
-import type { Home, Release } from '../../checkout/release.ts';
-import { contextOf, locateScope, releaseOf } from '../../checkout/release.ts';
-import type { Surroundings } from '../../model/context.ts';
+import type { Checkout, Release } from '../../checkout/release.ts';
+import { locateScope, releaseContext, resolveRelease } from '../../checkout/release.ts';
+import type { Context } from '../../model/context.ts';
 import type { Selector, Target } from '../../model/input.ts';
 import { worksFromLedger } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
-import type { LastingSession, Store } from '../../model/session.ts';
-import { lookHereEveryMs } from '../../runs/await-event.ts';
-import type { Patience } from '../../runs/await-run.ts';
-import { boundOf, finishSuperseded, restOf } from '../../runs/await-run.ts';
+import type { RecoverableSession, Store } from '../../model/session.ts';
 import type { RunOutcome } from '../../runs/outcome.ts';
 import { awaitOutcome } from '../../runs/outcome.ts';
-import { reportOfRun } from '../../runs/run-report.ts';
+import type { PollOptions } from '../../runs/poll-run.ts';
+import { finishSuperseded, followRun, leaseTimeout } from '../../runs/poll-run.ts';
+import { loadRunReport } from '../../runs/run-report.ts';
+import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
-import { askedFrom, endedBy } from './approval-notes.ts';
-import { finishLeftRuns, whenBusy } from './interrupted-runs.ts';
+import { planSourceNotes, supersededNotes } from './approval-notes.ts';
+import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import type { LocalStorage } from './storage.ts';
 import { attribution, localUser } from './writer.ts';
 
-interface LocalContext extends Surroundings {
+interface LocalContext extends Context {
   readonly storage: LocalStorage;
   readonly target: Target;
 }
@@ -49,7 +49,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   const { intent, lineCommand } = request;
   const { cwd, environment, reporter, target } = context;
   const file = worksFromLedger(intent) ? undefined : readPlanFile(cwd, request.plan);
-  const release = await releaseOf(request, environment, cwd);
+  const release = await resolveRelease(request, environment, cwd);
   const lineIds = file ? activate(file, release, context).map(({ id }) => id) : [];
   if (lineCommand) assertLineExists(lineCommand.line, lineIds);
   const override = lineCommand && overrideForLineCommand(lineCommand, localUser(), new Date(systemClock.now()).toISOString());
@@ -58,11 +58,11 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   return withResumedState(release, context, async (sessions, polling) => {
     const { store } = sessions.current();
     const scope = locateScope(release, defaultPlanName).key;
-    const declared = file ? undefined : declaredIn(cwd, request.plan).declared;
+    const declared = file ? undefined : declaredEnvironments(cwd, request.plan).declared;
     // A scope that has state stays valid after its environment is removed from the plan file.
     if (declared && !(await readHead(store.table, scope))) assertEnvironmentDeclared({ environments: declared }, release.environment);
-    const busy = intent === 'plan' || intent === 'recover' ? 'fail' : request.wait ? 'wait' : await whenBusy(sessions, scope, reporter.note);
-    const bypassed = target.local ? await namedStack(release.folder) : undefined;
+    const busy = intent === 'plan' || intent === 'recover' ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
+    const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
     const options: RunOptions = { ...request.options, busy, ...(bypassed === undefined ? {} : { beside: bypassed }) };
     const warnings = await stateWarnings(store, { ...target, command: intent }, { repository: release.repository.id, scope, environment });
     const key = store.ids.fresh();
@@ -75,9 +75,9 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
     });
 
-    const paused = await restOf(sessions, id, { ...polling, ...boundOf(request) });
-    const outcome = await awaitOutcome(sessions, paused, polling, request, { lookEveryMs: lookHereEveryMs });
-    const notes = [...(await endedBy(sessions.current().store, id, pending)), ...(await askedFrom(outcome.report, release, file, cwd))];
+    const paused = await followRun(sessions, id, { ...polling, ...leaseTimeout(request) });
+    const outcome = await awaitOutcome(sessions, paused, polling, request, { providerPollMs: localEventPollMs });
+    const notes = [...(await supersededNotes(sessions.current().store, id, pending)), ...(await planSourceNotes(outcome.report, release, file, cwd))];
     const earlier = pending.map(({ run }) => run.id);
     await finishSuperseded(sessions, earlier, polling);
     for (const text of notes) reporter.note(text);
@@ -87,21 +87,21 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
 
 export async function startLocalScan(request: ScanRequest, context: LocalContext): Promise<ScanOutcome> {
   const file = readPlanFile(context.cwd, request.plan);
-  const release = await releaseOf(request, context.environment, context.cwd);
+  const release = await resolveRelease(request, context.environment, context.cwd);
   request.checkLines(activate(file, release, context));
   return withResumedState(release, context, async (sessions, polling) => {
     const { store } = sessions.current();
     const slot = store.ids.fresh();
     const options: RunOptions = { busy: 'fail', scan: { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) } };
     const id = await createRun(store, slot, { ...(await runSource(store, release, file)), intent: 'drift', options });
-    const run = await restOf(sessions, id, polling);
+    const run = await followRun(sessions, id, polling);
     return { run, findings: await readFindings(sessions.current().store, run) };
   });
 }
 
 /** Records a manual step as done and resumes its run. @throws LockkeeperError USAGE if no run has asked for that step. */
 export async function confirmManualStep(selector: Selector, line: string, context: LocalContext): Promise<RunOutcome> {
-  const release = await releaseOf(selector, context.environment, context.cwd);
+  const release = await resolveRelease(selector, context.environment, context.cwd);
   const scope = locateScope(release, defaultPlanName).key;
   return withResumedState(release, context, async (sessions, polling) => {
     const { store } = sessions.current();
@@ -110,28 +110,28 @@ export async function confirmManualStep(selector: Selector, line: string, contex
       const how = step.done.how === 'confirmed' ? `confirmed by ${step.done.by ?? 'a user'}` : 'verified';
       context.reporter.note(`Line ${line} was already ${how} at ${formatUtc(step.done.at)}. Nothing to confirm.`);
     } else await confirmStep(store, scope, step, attribution(store));
-    const run = await restOf(sessions, 'done' in step ? step.run : step.run.id, polling);
-    return { report: await reportOfRun(sessions.current().store, run) };
+    const run = await followRun(sessions, 'done' in step ? step.run : step.run.id, polling);
+    return { report: await loadRunReport(sessions.current().store, run) };
   });
 }
 
 /** Opens the storage and finishes interrupted runs before calling `use`. */
 function withResumedState<T>(
-  { folder }: Home,
+  { folder }: Checkout,
   { storage, reporter, signal }: LocalContext,
-  use: (sessions: LastingSession, polling: Patience) => Promise<T>,
+  use: (sessions: RecoverableSession, polling: PollOptions) => Promise<T>,
 ): Promise<T> {
   return storage.write(folder, async (sessions) => {
     const polling = { progress: reporter.progress, signal };
     throwIfInterrupted(signal);
-    await finishLeftRuns(sessions, polling, reporter.note);
+    await resumeInterruptedRuns(sessions, polling, reporter.note);
     return use(sessions, polling);
   });
 }
 
 /** Returns the release's lines, and registers their `env://` secrets for masking. */
-function activate(file: PlanFile, release: Release, { redactor, environment }: Surroundings): readonly ActiveLine[] {
-  const lines = linesOf(file, contextOf(release));
+function activate(file: PlanFile, release: Release, { redactor, environment }: Context): readonly ActiveLine[] {
+  const lines = activeLines(file, releaseContext(release));
   for (const reference of lines.flatMap((line) => line.secrets).map(parseReference))
     if (reference?.scheme === 'env') redactor.register(environment[reference.name] ?? '', reference.name);
   return lines;
@@ -139,11 +139,11 @@ function activate(file: PlanFile, release: Release, { redactor, environment }: S
 
 /** Stores the plan file, and returns the fields of a new run that say what to run and where. */
 async function runSource(store: Store, { repository, environment, scope, branch, sha, pullRequest }: Release, file: PlanFile | undefined) {
-  const plan = file ? await storedPlan(store, file) : { name: defaultPlanName, path: 'release.plan.yaml' };
+  const plan = file ? await storePlanFile(store, file) : { name: defaultPlanName, path: 'release.plan.yaml' };
   return { repository, plan, environment, scope, commit: sha, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
 }
 
-async function storedPlan(store: Store, { path, bytes }: PlanFile): Promise<Run['plan']> {
+async function storePlanFile(store: Store, { path, bytes }: PlanFile): Promise<Run['plan']> {
   const object = `plans/${createHash('sha256').update(bytes).digest('hex')}.yaml`;
   await store.objects.put(object, bytes.toString('utf8'), { ifAbsent: true });
   return { name: defaultPlanName, path, object };

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { folderToRead, stateFolder } from './state-folder.ts';
+import { createStateFolder, folderToRead } from './state-folder.ts';
 
 let cwd: string;
 beforeEach(() => {
@@ -11,7 +11,7 @@ beforeEach(() => {
 afterEach(() => rmSync(cwd, { recursive: true, force: true }));
 
 it('fails promptly if the folder cannot be created', { skip: process.platform !== 'linux' }, () => {
-  expect(() => stateFolder(cwd, '/proc/nope/deeper', false)).toThrow('Cannot use the state folder /proc/nope/deeper');
+  expect(() => createStateFolder(cwd, '/proc/nope/deeper', false)).toThrow('Cannot use the state folder /proc/nope/deeper');
 });
 
 it('creates no state folder for a read, and removes the temporary one', () => {
@@ -22,7 +22,7 @@ it('creates no state folder for a read, and removes the temporary one', () => {
 });
 
 it('reads an existing state folder', () => {
-  const made = stateFolder(cwd, '.lockkeeper', true);
+  const made = createStateFolder(cwd, '.lockkeeper', true);
   const { folder, leave } = folderToRead(cwd, '.lockkeeper', true);
   leave();
   expect([folder, existsSync(folder)]).toEqual([made, true]);

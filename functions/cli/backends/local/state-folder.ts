@@ -7,11 +7,11 @@ import { LockkeeperError } from '../../../../shared/errors/error.ts';
  * Creates the state folder, private and ignored by git. `--sim` uses a subfolder, to keep simulated and real state apart.
  * @throws LockkeeperError STATE_FOLDER
  */
-export function stateFolder(cwd: string, stateDir: string, sim: boolean): string {
+export function createStateFolder(cwd: string, stateDir: string, sim: boolean): string {
   const top = resolve(cwd, stateDir);
   const folder = sim ? join(top, 'sim') : top;
   try {
-    makeFolder(folder);
+    createFolder(folder);
     ignoreEverything(top);
   } catch (error) {
     throw new LockkeeperError({ code: 'STATE_FOLDER', message: `Cannot use the state folder ${folder}: ${(error as Error).message}` }, { cause: error });
@@ -22,16 +22,16 @@ export function stateFolder(cwd: string, stateDir: string, sim: boolean): string
 /** Returns the state folder, or an empty temporary folder if there is none. Call `leave` to clean up. @throws LockkeeperError STATE_FOLDER */
 export function folderToRead(cwd: string, stateDir: string, sim: boolean): { readonly folder: string; readonly leave: () => void } {
   const top = resolve(cwd, stateDir);
-  if (existsSync(sim ? join(top, 'sim') : top)) return { folder: stateFolder(cwd, stateDir, sim), leave: () => undefined };
+  if (existsSync(sim ? join(top, 'sim') : top)) return { folder: createStateFolder(cwd, stateDir, sim), leave: () => undefined };
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-nothing-'));
   return { folder, leave: () => rmSync(folder, { recursive: true, force: true }) };
 }
 
 /** Creates one level at a time, because Node's recursive mkdir can loop forever when a folder cannot be created under an existing parent. */
-function makeFolder(folder: string): void {
+function createFolder(folder: string): void {
   if (existsSync(folder)) return;
   const above = dirname(folder);
-  if (above !== folder) makeFolder(above);
+  if (above !== folder) createFolder(above);
   try {
     mkdirSync(folder, { mode: 0o700 });
   } catch (error) {

@@ -3,7 +3,7 @@ import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { readHead } from '../../../../shared/store/ledger/head.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { inCi } from '../../checkout/ci-variables.ts';
-import type { Surroundings } from '../../model/context.ts';
+import type { Context } from '../../model/context.ts';
 import type { Invocation } from '../../model/input.ts';
 import type { Store } from '../../model/session.ts';
 
@@ -11,7 +11,7 @@ import type { Store } from '../../model/session.ts';
 export async function stateWarnings(
   store: Pick<Store, 'table'>,
   { command, stateDir }: Pick<Invocation, 'command' | 'stateDir'>,
-  where: { readonly repository: string; readonly scope: string; readonly environment: Surroundings['environment'] },
+  where: { readonly repository: string; readonly scope: string; readonly environment: Context['environment'] },
 ): Promise<Problem[]> {
   if (command === 'apply' && inCi(where.environment)) {
     const message = `This CI job keeps its state in ${stateDir}. Unless that folder is saved, the state will be lost, and later jobs cannot update or destroy these resources.`;

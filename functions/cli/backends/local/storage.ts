@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import type { Surroundings } from '../../model/context.ts';
+import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
-import type { LastingSession, Session, Store } from '../../model/session.ts';
-import { folderToRead, stateFolder } from './state-folder.ts';
+import type { RecoverableSession, Session, Store } from '../../model/session.ts';
+import { createStateFolder, folderToRead } from './state-folder.ts';
 
 export interface StorageOptions extends Target {
   /** The command's name, shown to other processes that find the state folder in use. */
@@ -14,11 +14,11 @@ export interface LocalStorage {
   /** Opens the state with no workers running. Creates no state folder. */
   read<T>(gitFolder: string, use: (store: Store) => Promise<T>): Promise<T>;
   /** Opens the state, and executes queued work until `use` returns. */
-  write<T>(gitFolder: string, use: (sessions: LastingSession) => Promise<T>): Promise<T>;
+  write<T>(gitFolder: string, use: (sessions: RecoverableSession) => Promise<T>): Promise<T>;
 }
 
 /** Storage in a state folder, served by the local emulator. No other module imports `emulator/`. */
-export function createStorage({ command, stateDir, sim, concurrency }: StorageOptions, { cwd, reporter: { note, progress }, log }: Surroundings): LocalStorage {
+export function createStorage({ command, stateDir, sim, concurrency }: StorageOptions, { cwd, reporter: { note, progress }, log }: Context): LocalStorage {
   const open = async (purpose: 'read' | 'write', folder: string, gitFolder: string): Promise<Session> => {
     const { openSession } = await import('./emulator/session.ts');
     return openSession({ purpose, folder, gitFolder, command: `lockkeeper ${command}`, sim, note, log, ...(concurrency === undefined ? {} : { concurrency }) });
@@ -37,7 +37,7 @@ export function createStorage({ command, stateDir, sim, concurrency }: StorageOp
     },
     async write(gitFolder, use) {
       progress.show(`Starting the local emulator in ${sim ? join(stateDir, 'sim') : stateDir}`);
-      const folder = stateFolder(cwd, stateDir, sim);
+      const folder = createStateFolder(cwd, stateDir, sim);
       let session = await open('write', folder, gitFolder);
       const recover = async (): Promise<boolean> => {
         if (session.holds) return false;

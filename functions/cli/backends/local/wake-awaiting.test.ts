@@ -5,18 +5,18 @@ import { listPendingApprovals } from '../../../../shared/store/approvals/find-re
 import { freeze, unfreeze } from '../../../../shared/store/freezes/freeze.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { openWorkbench, repository, type Workbench } from '../../../../test/support/ports/workbench.ts';
-import type { LastingSession } from '../../model/session.ts';
-import { untilRest } from '../../runs/await-run.ts';
-import { wakeParked } from './wake-awaiting.ts';
+import type { RecoverableSession } from '../../model/session.ts';
+import { pollRun } from '../../runs/poll-run.ts';
+import { wakeAwaitingRuns } from './wake-awaiting.ts';
 
-const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
+const polling = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
 
-function session(bench: Workbench, holds = true): LastingSession {
+function session(bench: Workbench, holds = true): RecoverableSession {
   const current = { holds, store: bench.world(), since: bench.clock.now(), close: async () => undefined, abandon: async () => undefined };
   return { current: () => current, recover: async () => false };
 }
 
-async function parked(bench: Workbench): Promise<string> {
+async function awaitingRun(bench: Workbench): Promise<string> {
   bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
   await bench.quiet();
@@ -24,16 +24,16 @@ async function parked(bench: Workbench): Promise<string> {
 }
 
 /** Wakes awaiting runs while delivering queued messages. */
-async function wake(bench: Workbench, holds = true, spared?: string): Promise<string[]> {
+async function wake(bench: Workbench, holds = true, exceptDigest?: string): Promise<string[]> {
   const notes: string[] = [];
-  await beside(
+  await whileDelivering(
     bench,
-    wakeParked(session(bench, holds), patience, (text) => void notes.push(text), spared),
+    wakeAwaitingRuns(session(bench, holds), polling, (text) => void notes.push(text), exceptDigest),
   );
   return notes;
 }
 
-async function beside<T>(bench: Workbench, command: Promise<T>): Promise<T> {
+async function whileDelivering<T>(bench: Workbench, command: Promise<T>): Promise<T> {
   let over = false;
   const done = command.finally(() => {
     over = true;
@@ -46,13 +46,13 @@ async function beside<T>(bench: Workbench, command: Promise<T>): Promise<T> {
 }
 
 const kim = { name: 'kim', through: 'machine' } as const;
-const word = (bench: Workbench) => ({ by: kim, start: bench.world().ids.fresh(), at: new Date(bench.clock.now()).toISOString() });
+const attribution = (bench: Workbench) => ({ by: kim, start: bench.world().ids.fresh(), at: new Date(bench.clock.now()).toISOString() });
 
 /** A run that kim approved during a two-hour freeze. */
 async function approvedAndFrozen(bench: Workbench): Promise<string> {
-  const id = await parked(bench);
+  const id = await awaitingRun(bench);
   const run = await bench.run(id);
-  await freeze(bench.world(), repository.id, 'production', word(bench), '2h', 'year end');
+  await freeze(bench.world(), repository.id, 'production', attribution(bench), '2h', 'year end');
   await submitDecision(bench.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
   await bench.quiet();
   expect(await bench.run(id)).toMatchObject({ phase: 'awaiting', frozen: { q: 1 }, approvals: { by: ['kim'] } });
@@ -62,7 +62,7 @@ async function approvedAndFrozen(bench: Workbench): Promise<string> {
 
 it('restarts an awaiting run’s execution without waiting for a decision', async () => {
   const bench = openWorkbench();
-  const id = await parked(bench);
+  const id = await awaitingRun(bench);
   bench.states.restart();
   const started = bench.states.started.length;
   expect(await wake(bench)).toEqual([]);
@@ -73,7 +73,7 @@ it('restarts an awaiting run’s execution without waiting for a decision', asyn
 
 it('ends and reports an expired run', async () => {
   const bench = openWorkbench();
-  const id = await parked(bench);
+  const id = await awaitingRun(bench);
   const { question } = await bench.run(id);
   bench.states.restart();
   bench.clock.advance(25 * 3600 * 1000);
@@ -84,7 +84,7 @@ it('ends and reports an expired run', async () => {
 
 it('does nothing while attached to another process', async () => {
   const bench = openWorkbench();
-  await parked(bench);
+  await awaitingRun(bench);
   bench.clock.advance(25 * 3600 * 1000);
   expect(await wake(bench, false)).toEqual([]);
   expect(bench.queues.waiting()).toEqual([]);
@@ -114,7 +114,7 @@ it('skips the plan that the command is about to decide', async () => {
 it('ends an approved run that expired during a freeze', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
-  await freeze(bench.world(), repository.id, 'production', word(bench), '9d', 'year end');
+  await freeze(bench.world(), repository.id, 'production', attribution(bench), '9d', 'year end');
   bench.clock.advance(25 * 3600 * 1000);
   expect(await wake(bench)).toEqual([expect.stringMatching(/^Plan [0-9a-f]{12} of run [0-9a-f]{12} expired before the decision could take effect\.$/)]);
   expect(await bench.run(id)).toMatchObject({ phase: 'done', outcome: 'expired' });
@@ -123,34 +123,34 @@ it('ends an approved run that expired during a freeze', async () => {
 it('waits for an approved run once the freeze is lifted, even if the run still records it', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
-  await unfreeze(bench.world(), repository.id, 'production', word(bench));
+  await unfreeze(bench.world(), repository.id, 'production', attribution(bench));
   await queueStep(bench.world(), await bench.run(id));
-  const rested = await beside(bench, untilRest(session(bench), id, patience, 1));
+  const rested = await whileDelivering(bench, pollRun(session(bench), id, polling, 1));
   expect(rested).toMatchObject({ phase: 'done', outcome: 'complete' });
 });
 
 it('waits until a decision made during a freeze is processed', async () => {
   const bench = openWorkbench();
-  const id = await parked(bench);
-  await freeze(bench.world(), repository.id, 'production', word(bench), '2h', 'year end');
+  const id = await awaitingRun(bench);
+  await freeze(bench.world(), repository.id, 'production', attribution(bench), '2h', 'year end');
   await queueStep(bench.world(), await bench.run(id));
   await bench.quiet();
   const run = await bench.run(id);
   expect(run).toMatchObject({ frozen: { q: 1 }, approvals: { by: [] } });
   await submitDecision(bench.world(), run, { digest: run.question?.digest ?? '', q: 1 }, { verdict: 'approve', person: kim });
-  expect(await beside(bench, untilRest(session(bench), id, patience, 1))).toMatchObject({ phase: 'awaiting', approvals: { by: ['kim'] } });
+  expect(await whileDelivering(bench, pollRun(session(bench), id, polling, 1))).toMatchObject({ phase: 'awaiting', approvals: { by: ['kim'] } });
 });
 
 it('stops waiting if the run is frozen or the decision was withdrawn', async () => {
   const bench = openWorkbench();
   const id = await approvedAndFrozen(bench);
-  expect(await untilRest(session(bench), id, patience, 1)).toMatchObject({ phase: 'awaiting' });
-  await unfreeze(bench.world(), repository.id, 'production', word(bench));
+  expect(await pollRun(session(bench), id, polling, 1)).toMatchObject({ phase: 'awaiting' });
+  await unfreeze(bench.world(), repository.id, 'production', attribution(bench));
   const { question } = await bench.run(id);
   await withdrawDecision(bench.world(), { run: id, digest: question?.digest ?? '', q: 1 }, kim, new Date(bench.clock.now()).toISOString());
   await queueStep(bench.world(), await bench.run(id));
   await bench.quiet();
   expect(await bench.run(id)).not.toHaveProperty('frozen');
-  expect(await untilRest(session(bench), id, patience, 1)).toMatchObject({ phase: 'awaiting' });
+  expect(await pollRun(session(bench), id, polling, 1)).toMatchObject({ phase: 'awaiting' });
   expect(bench.provider.writes).toEqual([]);
 });

@@ -1,9 +1,9 @@
 import { parseRun, type Run } from '../../../../shared/model/run/run.ts';
 import { queueStep } from '../../../../shared/store/runs/phase.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
-import type { LastingSession, Store } from '../../model/session.ts';
-import { type Patience, untilRest } from '../../runs/await-run.ts';
-import { isAnswered, isOnItsWay } from '../../runs/decided-runs.ts';
+import type { RecoverableSession, Store } from '../../model/session.ts';
+import { hasDecision, isReadyToResume } from '../../runs/decided-runs.ts';
+import { type PollOptions, pollRun } from '../../runs/poll-run.ts';
 
 /**
  * Wakes every run awaiting approval, because its state machine execution ended with the process that started it. Expired requests close,
@@ -11,7 +11,7 @@ import { isAnswered, isOnItsWay } from '../../runs/decided-runs.ts';
  * current command.
  * @param exceptDigest digest, or prefix, of the plan that this command is about to approve or reject.
  */
-export async function wakeParked(sessions: LastingSession, patience: Patience, note: (text: string) => void, spared?: string): Promise<void> {
+export async function wakeAwaitingRuns(sessions: RecoverableSession, polling: PollOptions, note: (text: string) => void, exceptDigest?: string): Promise<void> {
   const { store, holds } = sessions.current();
   if (!holds) return;
   const listed = await store.table.list({ index: 'due', partition: 'awaiting' });
@@ -19,21 +19,21 @@ export async function wakeParked(sessions: LastingSession, patience: Patience, n
     const run = await readRun(store.table, id);
     if (run?.phase !== 'awaiting' || run.question === undefined) continue;
     const { digest, q, expiresAt } = run.question;
-    const over = expiresAt <= store.clock.now();
-    if (spared !== undefined && digest.startsWith(spared) && !over) continue;
-    const goesOn = !over && (await isOnItsWay(store, run));
-    if (over) note(await overText(store, run, digest));
-    if (goesOn) note(goesOnText(run));
+    const expired = expiresAt <= store.clock.now();
+    if (exceptDigest !== undefined && digest.startsWith(exceptDigest) && !expired) continue;
+    const resumes = !expired && (await isReadyToResume(store, run));
+    if (expired) note(await expiryNote(store, run, digest));
+    if (resumes) note(resumeNote(run));
     await queueStep(store, run);
-    await untilRest(sessions, id, patience, over || goesOn ? q : undefined);
+    await pollRun(sessions, id, polling, expired || resumes ? q : undefined);
   }
 }
 
-const goesOnText = ({ id, intent, environment, scope }: Run): string =>
+const resumeNote = ({ id, intent, environment, scope }: Run): string =>
   `Resuming run ${id.slice(0, 12)} (${intent} of ${environment}, ${scope}) first: it has a decision and is no longer blocked.`;
 
-async function overText(store: Store, run: Run, digest: string): Promise<string> {
-  const [plan, ofRun] = [digest.slice(0, 12), run.id.slice(0, 12)];
-  if (await isAnswered(store, run)) return `Plan ${plan} of run ${ofRun} expired before the decision could take effect.`;
-  return `Plan ${plan} of run ${ofRun} expired without approval.`;
+async function expiryNote(store: Store, run: Run, digest: string): Promise<string> {
+  const [plan, runId] = [digest.slice(0, 12), run.id.slice(0, 12)];
+  if (await hasDecision(store, run)) return `Plan ${plan} of run ${runId} expired before the decision could take effect.`;
+  return `Plan ${plan} of run ${runId} expired without approval.`;
 }

@@ -14,15 +14,15 @@ import { findActiveFreeze } from '../../../../shared/store/freezes/active-freeze
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
 import { logEvent } from '../../../../shared/store/runs/run-log.ts';
 import { undoRun } from '../../../../shared/store/runs/undo.ts';
-import type { Home } from '../../checkout/release.ts';
-import type { Surroundings } from '../../model/context.ts';
-import type { LastingSession, Store } from '../../model/session.ts';
+import type { Checkout } from '../../checkout/release.ts';
+import type { Context } from '../../model/context.ts';
+import type { RecoverableSession, Store } from '../../model/session.ts';
 import { runKindOf } from '../../output/approval-list.ts';
-import { restOf } from '../../runs/await-run.ts';
-import { answeredRuns } from '../../runs/decided-runs.ts';
-import { reportOfRun } from '../../runs/run-report.ts';
+import { listDecidedRuns } from '../../runs/decided-runs.ts';
+import { followRun } from '../../runs/poll-run.ts';
+import { loadRunReport } from '../../runs/run-report.ts';
 import type { Writer } from '../backend.ts';
-import { finishLeftRuns, whenBusy } from './interrupted-runs.ts';
+import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 
 export const localUser = () => ({ name: userInfo().username, through: 'machine' }) as const;
 
@@ -30,7 +30,7 @@ export const localUser = () => ({ name: userInfo().username, through: 'machine' 
 export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start: ids.fresh(), at: new Date(clock.now()).toISOString() });
 
 /** Writes directly to the local state. */
-export function createLocalWriter(sessions: LastingSession, { repository, folder }: Home, { reporter: { note, progress }, signal }: Surroundings): Writer {
+export function createLocalWriter(sessions: RecoverableSession, { repository, folder }: Checkout, { reporter: { note, progress }, signal }: Context): Writer {
   const polling = { progress, signal };
   const store = (): Store => sessions.current().store;
   return {
@@ -42,9 +42,9 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
       return localUser();
     },
     repository,
-    resumeRuns: (exceptDigest) => finishLeftRuns(sessions, polling, note, exceptDigest),
-    waitForRun: (id) => restOf(sessions, id, polling),
-    waitForDecision: ({ run, q }) => restOf(sessions, run, polling, q),
+    resumeRuns: (exceptDigest) => resumeInterruptedRuns(sessions, polling, note, exceptDigest),
+    waitForRun: (id) => followRun(sessions, id, polling),
+    waitForDecision: ({ run, q }) => followRun(sessions, run, polling, q),
     decide: submitDecision,
     async submit(run, { intent, restore }) {
       if (intent === 'cancel') {
@@ -52,36 +52,36 @@ export function createLocalWriter(sessions: LastingSession, { repository, folder
         await cancelRun(store(), run, { name: localUser().name });
         return run.id;
       }
-      const busy = run.kind === 'plan' ? 'fail' : await whenBusy(sessions, runScope(run), note);
+      const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope(run), note);
       return intent === 'undo' ? undoRun(store(), run, { busy, restore }) : retryRun(store(), { ...run, options: { ...run.options, busy } });
     },
     async withdraw(digest) {
       const run = await withdrawDecisionByDigest(store(), repository.id, digest, localUser());
       await logEvent(store(), run, 'withdrawn', { detail: `by ${localUser().name}` });
-      return restOf(sessions, run.id, polling, run.question?.q);
+      return followRun(sessions, run.id, polling, run.question?.q);
     },
     async setFreeze({ env: environment }, change) {
       const policy = await loadPolicy({ codeHost: gitCodeHost(folder) }, repository);
-      const approved = await answeredRuns(store(), repository.id);
+      const approved = await listDecidedRuns(store(), repository.id);
       // Record the freeze before resuming any run, so that it blocks those runs too.
       const current = await setFreeze(store(), { policy, repository, environment }, change, attribution(store()));
       // The user who lifts a freeze may not know what was approved, so announce it before applying.
-      for (const run of approved) if (!(await findActiveFreeze(store(), run))) note(`Resuming the approved ${await letGo(store(), run)}.`);
-      await finishLeftRuns(sessions, polling, note);
+      for (const run of approved) if (!(await findActiveFreeze(store(), run))) note(`Resuming the approved ${await describeRun(store(), run)}.`);
+      await resumeInterruptedRuns(sessions, polling, note);
       const resumed: RunReport[] = [];
       for (const run of approved) {
         if (await findActiveFreeze(store(), run)) continue;
         // If another process serves the state, it stops as soon as no command is waiting.
-        const ended = await restOf(sessions, run.id, polling, run.question?.q);
+        const ended = await followRun(sessions, run.id, polling, run.question?.q);
         note(`Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? ended.phase}.`);
-        resumed.push(await reportOfRun(store(), ended));
+        resumed.push(await loadRunReport(store(), ended));
       }
       return { current, resumed };
     },
   };
 }
 
-async function letGo(store: Store, run: Run): Promise<string> {
-  const would = plannedText(await reportOfRun(store, run));
-  return `${runKindOf(run)} of ${run.environment}, ${run.scope}: ${would} (plan ${run.question?.digest.slice(0, 12)}, run ${run.id.slice(0, 12)})`;
+async function describeRun(store: Store, run: Run): Promise<string> {
+  const changes = plannedText(await loadRunReport(store, run));
+  return `${runKindOf(run)} of ${run.environment}, ${run.scope}: ${changes} (plan ${run.question?.digest.slice(0, 12)}, run ${run.id.slice(0, 12)})`;
 }

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { stackApi } from './api.ts';
-import { stackOf } from './installation.ts';
+import { createInstallationApi } from './api.ts';
+import { installationFromOutputs } from './installation.ts';
 import { signedPost } from './signed-post.ts';
 
 const environment = {
@@ -11,7 +11,7 @@ const environment = {
 };
 const post = signedPost('http://127.0.0.1:9/cli', environment);
 const wake = { action: 'wake', run: 'r', q: 1, digest: 'a'.repeat(64) } as const;
-const send = () => stackApi(post, { sleep: async () => undefined }).decide(wake);
+const send = () => createInstallationApi(post, { sleep: async () => undefined }).decide(wake);
 const respondWith = (status: number, body = '{}') => vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response(body, { status }));
 
 afterEach(() => {
@@ -51,6 +51,6 @@ it('names the missing permission after a 403, without retrying or quoting the ga
 });
 
 it('opens an installation without the API, and asks for an update before a write', async () => {
-  const { api } = stackOf('Old', { TableName: 't', BucketName: 'b', ControlQueueUrl: 'q' }, environment);
+  const { api } = installationFromOutputs('Old', { TableName: 't', BucketName: 'b', ControlQueueUrl: 'q' }, environment);
   await expect(api.decide(wake)).rejects.toMatchObject({ code: 'STACK_UNKNOWN', problem: { hint: expect.stringContaining('npx cdk deploy') } });
 });

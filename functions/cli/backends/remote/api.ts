@@ -5,7 +5,7 @@ import { LockkeeperError, type Problem } from '../../../../shared/errors/error.t
 import type { Clock } from '../../../../shared/ports/clock.ts';
 
 /** The IAM-authenticated routes through which the CLI makes every change to an installation. Both return the parsed response. */
-export interface StackApi {
+export interface InstallationApi {
   run(request: RunRequest): Promise<unknown>;
   decide(request: DecideRequest): Promise<unknown>;
 }
@@ -17,7 +17,7 @@ const attempts = 5;
 const refusal = z.object({ problem: z.object({ code: z.string(), message: z.string(), hint: z.string().optional() }) });
 
 /** Every request is idempotent, so throttling, server errors and lost responses are retried with the same body. */
-export function stackApi(post: Post, clock: Pick<Clock, 'sleep'>): StackApi {
+export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): InstallationApi {
   async function send(route: CliRoute, request: object): Promise<unknown> {
     for (let attempt = 1; ; attempt += 1) {
       const response = await post(route, JSON.stringify(request));
@@ -34,7 +34,7 @@ const isTransient = (status: number): boolean => status === 0 || status === 429 
 
 function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>>, problem?: z.infer<typeof refusal>['problem']): LockkeeperError {
   const hint = 'The request may have been recorded: check `lockkeeper runs` with the same --stack before you repeat it.';
-  if (problem) return stackError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
+  if (problem) return installationError(problem.code === 'STORE_UNREACHABLE' ? { ...problem, hint } : problem);
   // API Gateway's own text is not shown: after a signature mismatch it can quote the session token.
   if (statusCode === 403)
     return new LockkeeperError({
@@ -46,7 +46,7 @@ function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>
 }
 
 /** Wraps a problem that the installation reported. A newer installation may use a code that this CLI does not know. */
-export const stackError = (problem: z.infer<typeof refusal>['problem']): LockkeeperError =>
+export const installationError = (problem: z.infer<typeof refusal>['problem']): LockkeeperError =>
   new LockkeeperError(Object.hasOwn(codes, problem.code) ? (problem as Problem) : { code: 'INTERNAL', message: `${problem.code}: ${problem.message}` });
 
 function parseJson(text: string): unknown {

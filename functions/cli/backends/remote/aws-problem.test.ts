@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { awsRequestError } from '../../../../shared/platform/aws/aws-errors.ts';
-import { awsProblem, throughAws } from './aws-problem.ts';
-import { ours } from './outputs.ts';
+import { explainAwsError, withAwsErrors } from './aws-problem.ts';
+import { requireOutputs } from './outputs.ts';
 
 /** Builds an error shaped like the AWS SDK's. */
 const aws = (name: string, message = 'The message of AWS', more: object = {}) => Object.assign(new Error(message), { name, ...more });
@@ -18,7 +18,7 @@ describe('AWS errors', () => {
     ['no network', aws('Error', 'getaddrinfo ENOTFOUND sts.nowhere', { code: 'ENOTFOUND' }), 'AWS_REGION'],
   ])('explains %s with a hint', (_what, error, hint) => {
     for (const thrown of [error, awsRequestError('get item', error)]) {
-      expect(awsProblem(thrown)).toMatchObject({ code: 'AWS_ACCESS', problem: { hint: expect.stringContaining(hint) } });
+      expect(explainAwsError(thrown)).toMatchObject({ code: 'AWS_ACCESS', problem: { hint: expect.stringContaining(hint) } });
     }
   });
 
@@ -26,7 +26,7 @@ describe('AWS errors', () => {
     const own = new LockkeeperError({ code: 'STACK_UNKNOWN', message: 'There is none.' });
     const slow = awsRequestError('get item', aws('TimeoutError'));
     for (const error of [own, slow, new TypeError('a mistake')]) {
-      await expect(throughAws(() => Promise.reject(error))).rejects.toBe(error);
+      await expect(withAwsErrors(() => Promise.reject(error))).rejects.toBe(error);
     }
   });
 });
@@ -34,7 +34,7 @@ describe('AWS errors', () => {
 describe('CloudFormation outputs', () => {
   it('must include those that the CLI needs', () => {
     const outputs = { TableName: 't', BucketName: 'b', ControlQueueUrl: 'q', Other: 'o' };
-    expect(ours('Lockkeeper', outputs)).toBe(outputs);
-    expect(() => ours('Website', { BucketName: 'b' })).toThrow('CloudFormation stack Website is missing the outputs TableName, ControlQueueUrl');
+    expect(requireOutputs('Lockkeeper', outputs)).toBe(outputs);
+    expect(() => requireOutputs('Website', { BucketName: 'b' })).toThrow('CloudFormation stack Website is missing the outputs TableName, ControlQueueUrl');
   });
 });

@@ -12,25 +12,25 @@ const refusedCredentials = new Set([
   'InvalidAccessKeyId',
 ]);
 const denied = /^(AccessDenied|AccessDeniedException|UnauthorizedOperation|AuthorizationError|NotAuthorized)$/;
-const absentHosts = new Set(['ENOTFOUND', 'EAI_AGAIN', 'ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH']);
+const networkErrors = new Set(['ENOTFOUND', 'EAI_AGAIN', 'ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH']);
 
 /** Converts AWS credential, permission and network errors to AWS_ACCESS, also when wrapped in STORE_UNREACHABLE. Returns other errors unchanged. */
-export function awsProblem(thrown: unknown): unknown {
+export function explainAwsError(thrown: unknown): unknown {
   const cause = thrown instanceof LockkeeperError ? thrown.cause : thrown;
   if (thrown instanceof LockkeeperError && (thrown.code !== 'STORE_UNREACHABLE' || cause === undefined)) return thrown;
-  const said = sayingOf(cause);
-  return said === undefined ? thrown : new LockkeeperError({ code: 'AWS_ACCESS', ...said }, { cause: thrown });
+  const explanation = explain(cause);
+  return explanation === undefined ? thrown : new LockkeeperError({ code: 'AWS_ACCESS', ...explanation }, { cause: thrown });
 }
 
-export async function throughAws<T>(work: () => Promise<T>): Promise<T> {
+export async function withAwsErrors<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    throw awsProblem(error);
+    throw explainAwsError(error);
   }
 }
 
-function sayingOf(error: unknown): { message: string; hint: string } | undefined {
+function explain(error: unknown): { message: string; hint: string } | undefined {
   if (!(error instanceof Error)) return undefined;
   const name = exceptionName(error);
   if (/^(CredentialsProviderError|ProviderError|TokenProviderError)$/.test(name)) {
@@ -47,7 +47,7 @@ function sayingOf(error: unknown): { message: string; hint: string } | undefined
     return { message: `AWS denied access: ${firstLine(error)}`, hint: 'See docs/guides/deploy.md for the IAM permissions that each command needs.' };
   }
   const code = 'code' in error ? String(error.code) : '';
-  if (absentHosts.has(code)) return { message: `AWS cannot be reached: ${firstLine(error)}`, hint: 'Check the network, AWS_REGION and AWS_ENDPOINT_URL.' };
+  if (networkErrors.has(code)) return { message: `AWS cannot be reached: ${firstLine(error)}`, hint: 'Check the network, AWS_REGION and AWS_ENDPOINT_URL.' };
   return undefined;
 }
 

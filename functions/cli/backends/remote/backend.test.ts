@@ -6,8 +6,8 @@ import { principalOf } from '../../../../test/support/ports/people.ts';
 import { commitOf, openWorkbench, repository } from '../../../../test/support/ports/workbench.ts';
 import { cloned } from '../../checkout/clone.fixture.ts';
 import { execute } from '../../execute.ts';
-import type { Surroundings } from '../../model/context.ts';
-import { openStack } from './installation.ts';
+import type { Context } from '../../model/context.ts';
+import { openInstallation } from './installation.ts';
 
 vi.mock('./installation.ts', { spy: true });
 
@@ -25,10 +25,10 @@ it('runs commands through an installation, whose controller authorizes them', as
   const clone = cloned({ 'lockkeeper.yaml': policy });
   onTestFinished(clone.remove);
 
-  const as = (login: string): Surroundings => {
+  const as = (login: string): Context => {
     vi.spyOn(STSClient.prototype, 'send').mockImplementation(async () => ({ Arn: principalOf(login) }));
     const post = postAs(bench.world(), principalOf(login));
-    vi.mocked(openStack).mockResolvedValue(stackAs(bench.world(), principalOf(login), (...request) => post(...request).finally(() => bench.quiet())));
+    vi.mocked(openInstallation).mockResolvedValue(stackAs(bench.world(), principalOf(login), (...request) => post(...request).finally(() => bench.quiet())));
     bench.clock.advance(1_000);
     const reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
     return { cwd: clone.folder, environment: {}, reporter, redactor: createRedactor(), signal: new AbortController().signal, log: vi.fn(), version: '1.0.0' };

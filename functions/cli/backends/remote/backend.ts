@@ -3,81 +3,81 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
 import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
-import { planName } from '../../checkout/plan-name.ts';
-import { judgePushed, pathInRepository } from '../../checkout/pushed.ts';
+import { findPlanName } from '../../checkout/plan-name.ts';
+import { assertPushed, pathInRepository } from '../../checkout/pushed.ts';
 import type { Release } from '../../checkout/release.ts';
-import { locateScope, placeOf, releaseOf } from '../../checkout/release.ts';
+import { locateScope, resolveRelease, resolveScope } from '../../checkout/release.ts';
 import type { Remote } from '../../checkout/remote.ts';
-import { remoteOf } from '../../checkout/remote.ts';
-import type { Surroundings } from '../../model/context.ts';
+import { findRemote } from '../../checkout/remote.ts';
+import type { Context } from '../../model/context.ts';
 import { worksFromLedger } from '../../model/input.ts';
-import type { Patience } from '../../runs/await-run.ts';
-import { boundOf } from '../../runs/await-run.ts';
 import { awaitOutcome } from '../../runs/outcome.ts';
+import type { PollOptions } from '../../runs/poll-run.ts';
+import { leaseTimeout } from '../../runs/poll-run.ts';
 import type { Backend, State, Writer } from '../backend.ts';
-import { throughAws } from './aws-problem.ts';
-import type { Asked } from './command.ts';
-import { doneCommand, sendCommand, startedRun } from './command.ts';
-import { giveThrough, restAfter, sendWithdrawal } from './decisions.ts';
-import { askerOf, deciderOf, personOf } from './identity.ts';
-import type { DeployedStack } from './installation.ts';
-import { openStack, repositoryInStack, restInStack, sessionOf } from './installation.ts';
+import { withAwsErrors } from './aws-problem.ts';
+import type { CommandRequest } from './command.ts';
+import { sendCommand, waitForCommand, waitForRunId } from './command.ts';
+import { decideThroughApi, sendWithdrawal, waitAfterDecision } from './decisions.ts';
+import { identifyApprover, identifyCaller, identifyUser } from './identity.ts';
+import type { Installation } from './installation.ts';
+import { findRepository, openInstallation, remoteSession, waitForRemoteRun } from './installation.ts';
 
 /** Each poll is a billed AWS request. */
 const pollIntervalMs = 500;
 
 /** Reads an installation's state with the caller's AWS credentials, and sends every change through its API. `name` is the CloudFormation stack. */
-export function createRemoteBackend(name: string, context: Surroundings): Backend {
+export function createRemoteBackend(name: string, context: Context): Backend {
   const { cwd, environment, reporter, signal } = context;
   const polling = { progress: reporter.progress, signal, everyMs: pollIntervalMs };
-  const call = <T>(work: () => Promise<T>): Promise<T> => throughAws(work).finally(() => reporter.progress.clear());
+  const call = <T>(work: () => Promise<T>): Promise<T> => withAwsErrors(work).finally(() => reporter.progress.clear());
 
   async function connect(remote: Remote): Promise<Connection> {
-    const installation = await openStack(name, environment);
-    return { installation, remote, store: installation.store, repository: await repositoryInStack(installation.store, remote) };
+    const installation = await openInstallation(name, environment);
+    return { installation, remote, store: installation.store, repository: await findRepository(installation.store, remote) };
   }
 
-  async function start(request: Asked, options: Patience) {
-    const installation = await openStack(name, environment);
-    const id = await startedRun(installation.store, await sendCommand(installation, request), options);
-    return { installation, run: await restInStack(installation, id, options) };
+  async function start(request: CommandRequest, options: PollOptions) {
+    const installation = await openInstallation(name, environment);
+    const id = await waitForRunId(installation.store, await sendCommand(installation, request), options);
+    return { installation, run: await waitForRemoteRun(installation, id, options) };
   }
 
   return {
-    read: (use) => call(async () => use(await connect(await remoteOf(cwd)))),
+    read: (use) => call(async () => use(await connect(await findRemote(cwd)))),
     readScope: (selector, use) =>
       call(async () => {
-        const { store, repository, remote } = await connect(await remoteOf(cwd));
-        const place = await placeOf(selector, environment, cwd);
+        const { store, repository, remote } = await connect(await findRemote(cwd));
+        const place = await resolveScope(selector, environment, cwd);
         // Use the default branch that GitHub reported: the checkout may have another.
         const scope = scopeName({ pullRequest: place.pullRequest, branch: place.branch ?? '', defaultBranch: repository.defaultBranch });
-        return use({ store, repository }, locateScope({ ...place, repository, scope }, await planName(remote.root, cwd, selector.plan)));
+        return use({ store, repository }, locateScope({ ...place, repository, scope }, await findPlanName(remote.root, cwd, selector.plan)));
       }),
     write: (purpose, use) =>
       call(async () => {
-        const { remote, person } = await (purpose === 'decide' ? deciderOf : personOf)(name, context);
+        const { remote, person } = await (purpose === 'decide' ? identifyApprover : identifyUser)(name, context);
         return use(createWriter(await connect(remote), { ...person, through: 'aws' }, polling, context));
       }),
     run: (request) =>
       call(async () => {
         const { intent, options, lineCommand } = request;
-        const { pullRequest, ...release } = await releaseOf(request, environment, cwd);
-        const { remote } = await (intent === 'plan' ? askerOf : personOf)(name, context);
+        const { pullRequest, ...release } = await resolveRelease(request, environment, cwd);
+        const { remote } = await (intent === 'plan' ? identifyCaller : identifyUser)(name, context);
         const source = {
           ...requestFields(remote, release, pathInRepository(remote.root, cwd, request.plan)),
           ...(pullRequest === undefined ? {} : { pullRequest }),
         };
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
         // A confirmation refers to an existing run, so the current commit need not be pushed.
-        if (!worksFromLedger(intent) && lineCommand?.verb !== 'confirm') await judgePushed(remote, source);
-        const bounded = { ...polling, ...boundOf(request) };
+        if (!worksFromLedger(intent) && lineCommand?.verb !== 'confirm') await assertPushed(remote, source);
+        const bounded = { ...polling, ...leaseTimeout(request) };
         const { installation, run } = await start({ ...source, intent, ...options, ...(lineCommand && { said: lineCommand }) }, bounded);
-        return awaitOutcome(sessionOf(installation), run, bounded, request);
+        return awaitOutcome(remoteSession(installation), run, bounded, request);
       }),
     scan: ({ line, ...selector }) =>
       call(async () => {
-        const release = await releaseOf(selector, environment, cwd);
-        const { remote } = await askerOf(name, context);
+        const release = await resolveRelease(selector, environment, cwd);
+        const { remote } = await identifyCaller(name, context);
         const source = requestFields(remote, release, pathInRepository(remote.root, cwd, selector.plan));
         const { installation, run } = await start({ ...source, intent: 'drift', ...(line === undefined ? {} : { only: line }) }, polling);
         return { run, findings: await readFindings(installation.store, run) };
@@ -86,12 +86,12 @@ export function createRemoteBackend(name: string, context: Surroundings): Backen
 }
 
 interface Connection extends State {
-  readonly installation: DeployedStack;
+  readonly installation: Installation;
   readonly remote: Remote;
 }
 
-function createWriter({ installation, remote, store, repository }: Connection, user: Writer['user'], polling: Patience, context: Surroundings): Writer {
-  const waitForRun = (id: string): Promise<Run> => restInStack(installation, id, polling);
+function createWriter({ installation, remote, store, repository }: Connection, user: Writer['user'], polling: PollOptions, context: Context): Writer {
+  const waitForRun = (id: string): Promise<Run> => waitForRemoteRun(installation, id, polling);
   // The installation identifies the caller itself, so wait for the decision as it was recorded there.
   let recorded: Decision | undefined;
   return {
@@ -100,21 +100,21 @@ function createWriter({ installation, remote, store, repository }: Connection, u
     user,
     resumeRuns: async () => undefined,
     waitForRun,
-    waitForDecision: (request) => restAfter(installation, request, recorded ?? { person: user }, polling),
+    waitForDecision: (request) => waitAfterDecision(installation, request, recorded ?? { person: user }, polling),
     async decide(...decision) {
-      recorded = await giveThrough(installation)(...decision);
+      recorded = await decideThroughApi(installation)(...decision);
       return recorded;
     },
     async submit(run, action) {
       const source = requestFields(remote, { ...run, sha: run.commit }, run.plan.path);
-      return startedRun(store, await sendCommand(installation, { ...source, ...action, again: run.id }), polling);
+      return waitForRunId(store, await sendCommand(installation, { ...source, ...action, again: run.id }), polling);
     },
     withdraw: async (digest) => waitForRun((await sendWithdrawal(installation, repository.id, digest, user.name)).id),
     async setFreeze(selector, change) {
-      const release = await releaseOf(selector, context.environment, context.cwd);
+      const release = await resolveRelease(selector, context.environment, context.cwd);
       const source = requestFields(remote, { ...release, environment: selector.env }, selector.plan);
-      const request: Asked = change === 'thaw' ? { ...source, intent: 'unfreeze' } : { ...source, intent: 'freeze', freeze: change };
-      await doneCommand(store, await sendCommand(installation, request), polling);
+      const request: CommandRequest = change === 'thaw' ? { ...source, intent: 'unfreeze' } : { ...source, intent: 'freeze', freeze: change };
+      await waitForCommand(store, await sendCommand(installation, request), polling);
       return { current: await readFreeze(store, repository.id, selector.env) };
     },
   };

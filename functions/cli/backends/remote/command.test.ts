@@ -6,10 +6,10 @@ import type { MemoryQueues } from '../../../../test/support/ports/memory-queues.
 import type { MemoryTable } from '../../../../test/support/ports/memory-table.ts';
 import { openWorkbench } from '../../../../test/support/ports/workbench.ts';
 import { Interrupted } from '../../model/interrupted.ts';
-import { type Asked, sendCommand, startedRun } from './command.ts';
-import type { DeployedStack } from './installation.ts';
+import { type CommandRequest, sendCommand, waitForRunId } from './command.ts';
+import type { Installation } from './installation.ts';
 
-const asked: Asked = {
+const request: CommandRequest = {
   intent: 'apply',
   owner: 'Acme',
   name: 'Storefront',
@@ -22,7 +22,7 @@ const asked: Asked = {
 
 let memory: MemoryTable;
 let queues: MemoryQueues;
-let stack: DeployedStack;
+let stack: Installation;
 let shown: string[];
 beforeEach(() => {
   const bench = openWorkbench('deployed');
@@ -31,16 +31,16 @@ beforeEach(() => {
   shown = [];
 });
 
-const patience = (signal = new AbortController().signal) => ({ progress: { show: (step: string) => void shown.push(step), clear: () => undefined }, signal });
+const polling = (signal = new AbortController().signal) => ({ progress: { show: (step: string) => void shown.push(step), clear: () => undefined }, signal });
 const itemOf = async (id: string): Promise<CommandRecord> => {
   const { pk: _pk, sk: _sk, ...attributes } = (await memory.table.get(commandKey(id))) ?? { pk: '', sk: '' };
   return commandRecord.parse(attributes);
 };
-const answer = (id: string, set: Record<string, unknown>) => memory.table.write(commandKey(id), { set: { status: 'done', ...set } }, { is: 'always' });
+const respond = (id: string, set: Record<string, unknown>) => memory.table.write(commandKey(id), { set: { status: 'done', ...set } }, { is: 'always' });
 
 describe('a command', () => {
   it('is recorded for the controller and the sweep, then queued', async () => {
-    const id = await sendCommand(stack, asked);
+    const id = await sendCommand(stack, request);
     expect(await itemOf(id)).toMatchObject({
       intent: 'apply',
       repository: { id: 'acme/storefront', owner: 'Acme' },
@@ -51,13 +51,13 @@ describe('a command', () => {
   });
 
   it('writes only its own item', async () => {
-    await sendCommand(stack, asked);
+    await sendCommand(stack, request);
     expect(memory.items().map(({ pk }) => pk.split('#')[0])).toEqual(['COMMAND']);
   });
 
   it('is recorded once and queued after a lost response', async () => {
     memory.faults.loseAnswer((call) => call.op === 'write');
-    const id = await sendCommand(stack, asked);
+    const id = await sendCommand(stack, request);
     expect(memory.items()).toHaveLength(1);
     expect(queues.sent).toHaveLength(1);
     expect((await itemOf(id)).status).toBe('recorded');
@@ -65,34 +65,34 @@ describe('a command', () => {
 
   it('is left for the sweep after a crash before queueing', async () => {
     queues.faults.fail(() => true, new Error('the machine died here'));
-    await expect(sendCommand(stack, asked)).rejects.toThrow('died here');
+    await expect(sendCommand(stack, request)).rejects.toThrow('died here');
     expect(memory.items()).toMatchObject([{ status: 'recorded', since: expect.any(String) }]);
   });
 });
 
 describe('waiting for a command', () => {
   it('returns the run id', async () => {
-    const id = await sendCommand(stack, asked);
-    await answer(id, { run: 'the run' });
-    expect(await startedRun(stack.store, id, patience())).toBe('the run');
+    const id = await sendCommand(stack, request);
+    await respond(id, { run: 'the run' });
+    expect(await waitForRunId(stack.store, id, polling())).toBe('the run');
   });
 
   it('throws the installation’s error', async () => {
-    const id = await sendCommand(stack, asked);
-    await answer(id, { problem: { code: 'COMMIT_NOT_PUSHED', message: 'It is not there.', hint: 'Push it.' } });
-    await expect(startedRun(stack.store, id, patience())).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', problem: { hint: 'Push it.' } });
+    const id = await sendCommand(stack, request);
+    await respond(id, { problem: { code: 'COMMIT_NOT_PUSHED', message: 'It is not there.', hint: 'Push it.' } });
+    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({ code: 'COMMIT_NOT_PUSHED', problem: { hint: 'Push it.' } });
   });
 
   it('handles an unknown error code from a newer installation', async () => {
-    const id = await sendCommand(stack, asked);
-    await answer(id, { problem: { code: 'SOMETHING_NEW', message: 'It is new.' } });
-    await expect(startedRun(stack.store, id, patience())).rejects.toMatchObject({ code: 'INTERNAL', message: 'SOMETHING_NEW: It is new.' });
+    const id = await sendCommand(stack, request);
+    await respond(id, { problem: { code: 'SOMETHING_NEW', message: 'It is new.' } });
+    await expect(waitForRunId(stack.store, id, polling())).rejects.toMatchObject({ code: 'INTERNAL', message: 'SOMETHING_NEW: It is new.' });
   });
 
   it('shows progress, and explains how to find the run if interrupted', async () => {
-    const id = await sendCommand(stack, asked);
+    const id = await sendCommand(stack, request);
     const leaving = new AbortController();
-    const waiting = startedRun(stack.store, id, patience(leaving.signal));
+    const waiting = waitForRunId(stack.store, id, polling(leaving.signal));
     leaving.abort();
     const left = await waiting.catch((error: unknown) => error);
     expect(left).toBeInstanceOf(Interrupted);

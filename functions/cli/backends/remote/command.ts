@@ -5,37 +5,37 @@ import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { commandIdOf, commandKey } from '../../../../shared/table/keys.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import type { Store } from '../../model/session.ts';
-import type { Patience } from '../../runs/await-run.ts';
-import { stackError } from './api.ts';
-import type { DeployedStack } from './installation.ts';
+import type { PollOptions } from '../../runs/poll-run.ts';
+import { installationError } from './api.ts';
+import type { Installation } from './installation.ts';
 
-export type Asked = Omit<RunRequest, 'requestId'>;
+export type CommandRequest = Omit<RunRequest, 'requestId'>;
 
 /** Sends a command to the installation, which records it under the caller's AWS principal. Returns the command's id. */
-export async function sendCommand({ api, store }: DeployedStack, asked: Asked): Promise<string> {
+export async function sendCommand({ api, store }: Installation, request: CommandRequest): Promise<string> {
   const requestId = store.ids.fresh();
-  await api.run({ ...asked, requestId });
+  await api.run({ ...request, requestId });
   return commandIdOf(requestId);
 }
 
-const lookEveryMs = 300;
+const pollIntervalMs = 300;
 
 /** Like `waitForCommand`, and returns the id of the command's run. */
-export async function startedRun(store: Pick<Store, 'table'>, id: string, patience: Patience): Promise<string> {
-  const { run } = await doneCommand(store, id, patience);
+export async function waitForRunId(store: Pick<Store, 'table'>, id: string, polling: PollOptions): Promise<string> {
+  const { run } = await waitForCommand(store, id, polling);
   if (run === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `The installation processed command ${id} but started no run.` });
   return run;
 }
 
 /** Waits until the controller has processed a command. @throws LockkeeperError if it refused the command; Interrupted, which leaves the command queued. */
-export async function doneCommand({ table }: Pick<Store, 'table'>, id: string, { progress, signal }: Patience): Promise<CommandRecord> {
+export async function waitForCommand({ table }: Pick<Store, 'table'>, id: string, { progress, signal }: PollOptions): Promise<CommandRecord> {
   for (;;) {
     progress.show('Waiting for the installation', `command ${id}`);
     const command = await readCommand(table, id);
-    if (command.problem) throw stackError(command.problem);
+    if (command.problem) throw installationError(command.problem);
     if (command.status !== 'recorded') return command;
     if (signal.aborted) throw new Interrupted(undefined, `Command ${id} was already sent. Find its run with \`lockkeeper runs\`.`);
-    await setTimeout(lookEveryMs);
+    await setTimeout(pollIntervalMs);
   }
 }
 

@@ -6,10 +6,10 @@ import { runKey } from '../../../../shared/table/keys.ts';
 import { stackAs } from '../../../../test/support/ports/cli-api.ts';
 import { openWorkbench, type Workbench } from '../../../../test/support/ports/workbench.ts';
 import { Interrupted } from '../../model/interrupted.ts';
-import { untilHeard } from './decisions.ts';
+import { waitUntilEvaluated } from './decisions.ts';
 
 const principal = 'arn:aws:iam::111122223333:user/ada';
-const answer: Decision = { verdict: 'approve', person: { name: 'ada', through: 'aws', principal }, at: '2026-01-05T09:00:00.000Z' };
+const decision: Decision = { verdict: 'approve', person: { name: 'ada', through: 'aws', principal }, at: '2026-01-05T09:00:00.000Z' };
 
 let bench: Workbench;
 let run: Run;
@@ -22,35 +22,35 @@ beforeEach(async () => {
   run = await bench.run(id);
   const { q, digest } = run.question as NonNullable<Run['question']>;
   question = { run: id, q, digest };
-  await recordDecision(bench.world(), question, answer);
+  await recordDecision(bench.world(), question, decision);
 });
 
-const patience = (signal = new AbortController().signal) => ({ progress: { show: () => undefined, clear: () => undefined }, signal, everyMs: 1 });
-const heard = (signal?: AbortSignal, ignored?: string) =>
-  untilHeard({ ...stackAs(bench.world(), principal), name: 'Lockkeeper' }, question, { ...answer, ignored }, patience(signal));
-const goesOn = () => bench.memory.table.write(runKey(run.id), { set: { phase: 'guarding' } }, { is: 'always' });
+const polling = (signal = new AbortController().signal) => ({ progress: { show: () => undefined, clear: () => undefined }, signal, everyMs: 1 });
+const evaluated = (signal?: AbortSignal, ignored?: string) =>
+  waitUntilEvaluated({ ...stackAs(bench.world(), principal), name: 'Lockkeeper' }, question, { ...decision, ignored }, polling(signal));
+const resumeRun = () => bench.memory.table.write(runKey(run.id), { set: { phase: 'guarding' } }, { is: 'always' });
 
 describe('waiting for a remote decision', () => {
   it('returns when the run resumes', async () => {
-    const waiting = heard();
-    await goesOn();
+    const waiting = evaluated();
+    await resumeRun();
     await waiting;
   });
 
   it('reports why the decision does not count', async () => {
-    const waiting = heard();
-    await markDecisionIgnored(bench.world(), question, answer, 'ada started the run.');
+    const waiting = evaluated();
+    await markDecisionIgnored(bench.world(), question, decision, 'ada started the run.');
     await expect(waiting).rejects.toMatchObject({ code: 'NOT_AN_APPROVER', message: expect.stringContaining('ada started the run.') });
   });
 
   it('reports an earlier refusal only if it persists', async () => {
     const why = 'ada is none of the approvers: grace.';
-    await markDecisionIgnored(bench.world(), question, answer, why);
-    const waiting = heard(undefined, why);
-    await goesOn();
+    await markDecisionIgnored(bench.world(), question, decision, why);
+    const waiting = evaluated(undefined, why);
+    await resumeRun();
     await waiting;
     await bench.memory.table.write(runKey(run.id), { set: { phase: 'awaiting' } }, { is: 'always' });
-    const again = heard(undefined, why);
+    const again = evaluated(undefined, why);
     bench.clock.advance(60_000);
     await expect(again).rejects.toMatchObject({ code: 'NOT_AN_APPROVER' });
   });
@@ -58,7 +58,7 @@ describe('waiting for a remote decision', () => {
   it('keeps the decision and suggests the log command if interrupted', async () => {
     const leaving = new AbortController();
     leaving.abort();
-    const left = await heard(leaving.signal).catch((error: unknown) => error);
+    const left = await evaluated(leaving.signal).catch((error: unknown) => error);
     expect(left).toBeInstanceOf(Interrupted);
     expect((left as Interrupted).hint).toContain(`lockkeeper log ${run.id.slice(0, 12)} --stack Lockkeeper`);
   });

@@ -5,32 +5,32 @@ import type { Repository } from '../../../../shared/ports/code-host.ts';
 import { knownRepository } from '../../../../shared/store/repositories/known-repository.ts';
 import type { Remote } from '../../checkout/remote.ts';
 import { Interrupted } from '../../model/interrupted.ts';
-import type { LastingSession, Store } from '../../model/session.ts';
-import type { Patience } from '../../runs/await-run.ts';
-import { untilRest } from '../../runs/await-run.ts';
-import { storeOf } from '../store.ts';
-import { type StackApi, stackApi } from './api.ts';
+import type { RecoverableSession, Store } from '../../model/session.ts';
+import type { PollOptions } from '../../runs/poll-run.ts';
+import { pollRun } from '../../runs/poll-run.ts';
+import { createStore } from '../store.ts';
+import { createInstallationApi, type InstallationApi } from './api.ts';
 import { outputsOf, variableOfOutput } from './outputs.ts';
 import { signedPost } from './signed-post.ts';
 
 /** A deployed Lockkeeper, accessed with the caller's credentials: `store` for reads, `api` for every write. */
-export interface DeployedStack {
+export interface Installation {
   readonly name: string;
   readonly store: Store;
-  readonly api: StackApi;
+  readonly api: InstallationApi;
 }
 
 /** @throws LockkeeperError STACK_UNKNOWN; whatever AWS throws. */
-export async function openStack(name: string, environment: Environment): Promise<DeployedStack> {
-  return stackOf(name, await outputsOf(name, environment), environment);
+export async function openInstallation(name: string, environment: Environment): Promise<Installation> {
+  return installationFromOutputs(name, await outputsOf(name, environment), environment);
 }
 
 /** An older installation without the API can still be read. Writes to it throw STACK_UNKNOWN. */
-export function stackOf(name: string, outputs: Readonly<Record<string, string>>, environment: Environment): DeployedStack {
+export function installationFromOutputs(name: string, outputs: Readonly<Record<string, string>>, environment: Environment): Installation {
   const variables = Object.entries(variableOfOutput).map(([output, variable]) => [variable, outputs[output]]);
-  const store = storeOf({ ...environment, ...Object.fromEntries(variables) });
+  const store = createStore({ ...environment, ...Object.fromEntries(variables) });
   const url = outputs['CliApiUrl'];
-  return { name, store, api: stackApi(url ? signedPost(url, environment) : () => Promise.reject(outdated(name)), store.clock) };
+  return { name, store, api: createInstallationApi(url ? signedPost(url, environment) : () => Promise.reject(outdated(name)), store.clock) };
 }
 
 const outdated = (name: string): LockkeeperError =>
@@ -41,14 +41,14 @@ const outdated = (name: string): LockkeeperError =>
   });
 
 /** Adapts an installation to the session interface used for polling. There is nothing to lock or close. */
-export function sessionOf({ store }: DeployedStack): LastingSession {
+export function remoteSession({ store }: Installation): RecoverableSession {
   const leave = async () => undefined;
   const session = { holds: false, store, since: 0, close: leave, abandon: leave };
   return { current: () => session, recover: async () => false };
 }
 
 /** @throws LockkeeperError NOT_FOUND */
-export async function repositoryInStack({ table }: Pick<Store, 'table'>, { owner, name }: Pick<Remote, 'owner' | 'name'>): Promise<Repository> {
+export async function findRepository({ table }: Pick<Store, 'table'>, { owner, name }: Pick<Remote, 'owner' | 'name'>): Promise<Repository> {
   const repository = await knownRepository(table, owner, name);
   if (repository) return repository;
   const message = `The installation has not received any event or command for ${owner}/${name}.`;
@@ -56,13 +56,13 @@ export async function repositoryInStack({ table }: Pick<Store, 'table'>, { owner
 }
 
 /** Waits until the run pauses or finishes. @throws Interrupted */
-export async function restInStack(stack: DeployedStack, id: string, patience: Patience): Promise<Run> {
-  const run = await untilRest(sessionOf(stack), id, patience).catch((error: unknown) => {
-    throw error instanceof Interrupted ? stillRunning(stack, id) : error;
+export async function waitForRemoteRun(installation: Installation, id: string, polling: PollOptions): Promise<Run> {
+  const run = await pollRun(remoteSession(installation), id, polling).catch((error: unknown) => {
+    throw error instanceof Interrupted ? stillRunning(installation, id) : error;
   });
-  patience.progress.clear();
+  polling.progress.clear();
   return run;
 }
 
-export const stillRunning = ({ name }: DeployedStack, id: string): Interrupted =>
+export const stillRunning = ({ name }: Installation, id: string): Interrupted =>
   new Interrupted(id, `The run continues in the installation. Follow it with \`lockkeeper log ${id.slice(0, 12)} --stack ${name}\`.`);

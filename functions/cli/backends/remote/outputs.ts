@@ -12,7 +12,7 @@ export const variableOfOutput = {
 } as const;
 
 /** Region and proxy settings for an SDK client. The SDK resolves everything else as usual. */
-export function callersSettings(environment: Environment): { region?: string; requestHandler?: { httpsAgent: { proxyEnv: ProxySettings } } } {
+export function awsClientSettings(environment: Environment): { region?: string; requestHandler?: { httpsAgent: { proxyEnv: ProxySettings } } } {
   const region = environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION'];
   const proxyEnv = proxySettings(environment);
   return { ...(region ? { region } : {}), ...(proxyEnv ? { requestHandler: { httpsAgent: { proxyEnv } } } : {}) };
@@ -20,23 +20,23 @@ export function callersSettings(environment: Environment): { region?: string; re
 
 /** Fetches a CloudFormation stack's outputs. @throws LockkeeperError STACK_UNKNOWN if it is missing or not an installation; AWS errors. */
 export async function outputsOf(name: string, environment: Environment): Promise<Readonly<Record<string, string>>> {
-  const client = new CloudFormationClient(callersSettings(environment));
+  const client = new CloudFormationClient(awsClientSettings(environment));
   try {
     const { Stacks: [stack] = [] } = await client.send(new DescribeStacksCommand({ StackName: name }));
-    if (!stack) throw unknown(name);
-    return ours(name, Object.fromEntries((stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)])));
+    if (!stack) throw stackNotFound(name);
+    return requireOutputs(name, Object.fromEntries((stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)])));
   } catch (error) {
     // CloudFormation reports both a missing stack and an invalid name as ValidationError.
-    throw exceptionName(error) === 'ValidationError' ? unknown(name) : error;
+    throw exceptionName(error) === 'ValidationError' ? stackNotFound(name) : error;
   } finally {
     client.destroy();
   }
 }
 
-const unknown = (name: string): LockkeeperError =>
+const stackNotFound = (name: string): LockkeeperError =>
   new LockkeeperError({ code: 'STACK_UNKNOWN', message: `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.` });
 
-export function ours(name: string, outputs: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+export function requireOutputs(name: string, outputs: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const missing = Object.keys(variableOfOutput).filter((output) => !outputs[output]);
   if (missing.length === 0) return outputs;
   const message = `CloudFormation stack ${name} is missing the outputs ${missing.join(', ')}. It is not a Lockkeeper installation, or is an older version.`;

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readTerraform } from './terraform.ts';
 import { readTerragrunt } from './terragrunt.ts';
-import { played, printed, recording, terraformVersion } from './tool-read.fixture.ts';
+import { fakeToolRead, printed, recording, terraformVersion } from './tool-read.fixture.ts';
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-read-'));
@@ -27,8 +27,11 @@ test.each([
     'production.hcl': 'key = "production"\n',
     '.terraform/terraform.tfstate': JSON.stringify({ backend: { type: 's3', config: { key: 'preview', profile: 'mine' } } }),
   });
-  const { asked } = played({ tool: 'terraform', backend: { config, secrets: [] } }, [terraformVersion, ['terraform show', state]], { folder, read: 'state' });
-  const found = await readTerraform(asked);
+  const { request } = fakeToolRead({ tool: 'terraform', backend: { config, secrets: [] } }, [terraformVersion, ['terraform show', state]], {
+    folder,
+    read: 'state',
+  });
+  const found = await readTerraform(request);
   expect(found.unread).toEqual(isRefused ? expect.stringContaining('terraform init -reconfigure') : undefined);
   expect(JSON.stringify(found)).not.toContain('CANARY');
 });
@@ -37,7 +40,7 @@ const version = ['terragrunt --version', printed('terragrunt version v1.0.6')] a
 
 test('a Terragrunt unit is read without auto-init, and OpenTofu gets its variables for show', async () => {
   const folder = folderWith({ '.terragrunt-cache/a/main.tf': 'variable "ids" { type = list(string) }' });
-  const { asked, calls } = played(
+  const { request, calls } = fakeToolRead(
     { tool: 'terragrunt', variables: { ids: '["a"]' } },
     [
       version,
@@ -47,11 +50,11 @@ test('a Terragrunt unit is read without auto-init, and OpenTofu gets its variabl
     ],
     { folder, scratch: folder, read: 'state' },
   );
-  expect((await readTerragrunt(asked)).records[0]).toMatchObject({ engine: 'tofu', status: 'recorded' });
+  expect((await readTerragrunt(request)).records[0]).toMatchObject({ engine: 'tofu', status: 'recorded' });
   expect(calls.at(-1)?.variables).toMatchObject({ TG_NO_AUTO_INIT: 'true' });
   expect(readFileSync(join(folder, 'values.tfvars.json'), 'utf8')).toBe('{"ids":["a"]}');
 });
 
 test('a Terragrunt unit without a cache is not downloaded', async () => {
-  expect((await readTerragrunt(played({ tool: 'terragrunt' }, [version]).asked)).unread).toContain('run `terragrunt init` in infra');
+  expect((await readTerragrunt(fakeToolRead({ tool: 'terragrunt' }, [version]).request)).unread).toContain('run `terragrunt init` in infra');
 });

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { driftRecord } from '../../../../shared/drift/format/drift-record.ts';
 import { driftLine, driftSettle, driftStart, encodeDriftLine } from '../../../../shared/drift/format/stream.ts';
 import { readPulumi } from './pulumi.ts';
-import { failed, played, printed } from './tool-read.fixture.ts';
+import { failed, fakeToolRead, printed } from './tool-read.fixture.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -28,26 +28,26 @@ const stream = [driftStart(of, [{ address: urn }]), driftLine(record), driftSett
 const line = { tool: 'pulumi', root: { path: 'infra', stack: 'dev', varFiles: [] } } as const;
 
 it('reads a project with a plunge backend using plunge (R3.19)', async () => {
-  const { asked, calls } = played(line, [['plunge drift', printed(stream)]], { folder, read: 'refresh' });
-  const { records, engine } = await readPulumi(asked);
+  const { request, calls } = fakeToolRead(line, [['plunge drift', printed(stream)]], { folder, read: 'refresh' });
+  const { records, engine } = await readPulumi(request);
   expect([engine, records.map(({ member, status, node }) => [member, status, node])]).toEqual([
     'plunge',
     [['network', 'drifted', 'network/aws:s3/bucket:Bucket::logs']],
   ]);
   expect(JSON.stringify(records)).not.toContain('CANARY');
-  expect(calls.map(({ line: said }) => said)).toEqual(['plunge drift --stream --stack dev']);
+  expect(calls.map(({ line: output }) => output)).toEqual(['plunge drift --stream --stack dev']);
 });
 
 it.each([
   ['not-reached', printed([driftStart(of, []), driftSettle(of, [])].map(encodeDriftLine).join(''))],
   ['read-failed', failed('CANARY', 'no stream')],
-])('reports a resource without a readable record as %s (R3.19)', async (reason, answer) => {
-  const { asked, calls } = played(line, [['plunge drift', answer]], { folder, read: 'refresh', resource: urn });
-  expect((await readPulumi(asked)).records).toEqual([expect.objectContaining({ address: urn, status: 'not-observed', unobserved: { reason } })]);
-  expect(calls.map(({ line: said }) => said)).toEqual([`plunge drift --resource ${urn} --stream --stack dev`]);
+])('reports a resource without a readable record as %s (R3.19)', async (reason, result) => {
+  const { request, calls } = fakeToolRead(line, [['plunge drift', result]], { folder, read: 'refresh', resource: urn });
+  expect((await readPulumi(request)).records).toEqual([expect.objectContaining({ address: urn, status: 'not-observed', unobserved: { reason } })]);
+  expect(calls.map(({ line: output }) => output)).toEqual([`plunge drift --resource ${urn} --stream --stack dev`]);
 });
 
 it('says that plunge is missing', async () => {
-  const { asked } = played(line, [['plunge drift', { end: 'missing' }]], { folder, read: 'refresh' });
-  expect((await readPulumi(asked)).unread).toContain('plunge is not installed');
+  const { request } = fakeToolRead(line, [['plunge drift', { end: 'missing' }]], { folder, read: 'refresh' });
+  expect((await readPulumi(request)).unread).toContain('plunge is not installed');
 });

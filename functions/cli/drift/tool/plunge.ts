@@ -2,18 +2,18 @@ import { inputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
 import { UnreadableError } from '../../../../shared/drift/readers/parsing/unreadable.ts';
 import { readPlungeResource, readPlungeStream } from '../../../../shared/drift/readers/plunge-stream.ts';
 import { driftArgs } from '../../../../shared/iac/plunge/commands.ts';
-import type { ToolFound, ToolRead } from './tool-read.ts';
-import { missingWords, unread } from './unread.ts';
+import { launchProblem, notObserved } from './not-observed.ts';
+import type { ToolRead, ToolReadResult } from './tool-read.ts';
 
 const of = { engine: 'plunge', read: 'refresh' } as const;
 
 /** Runs `plunge drift` for one resource or the whole project. Based on a description of plunge; not tested against the real tool. */
-export async function readPlunge(asked: ToolRead): Promise<ToolFound> {
-  const { call, context, line, resource } = asked;
+export async function readPlunge(request: ToolRead): Promise<ToolReadResult> {
+  const { call, context, line, resource } = request;
   const ended = await call(driftArgs(line.root.stack ?? '', resource), {}, 'plunge');
-  const fault = missingWords('plunge', ended.end);
-  if (fault !== undefined) return unread(asked, of, 'cannot-read', fault);
-  if (ended.end !== 'output' && ended.end !== 'failed') return unread(asked, of, 'read-failed', '`plunge drift` ended abnormally.');
+  const fault = launchProblem('plunge', ended.end);
+  if (fault !== undefined) return notObserved(request, of, 'cannot-read', fault);
+  if (ended.end !== 'output' && ended.end !== 'failed') return notObserved(request, of, 'read-failed', '`plunge drift` ended abnormally.');
   try {
     const bytes = inputBytes(ended.bytes);
     if (resource !== undefined) return { ...of, records: [readPlungeResource(bytes, resource, context)], notes: [] };
@@ -21,6 +21,6 @@ export async function readPlunge(asked: ToolRead): Promise<ToolFound> {
     return { ...of, records, notes };
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
-    return unread(asked, of, 'read-failed', `Cannot parse the output of \`plunge drift\`: ${error.says}.`);
+    return notObserved(request, of, 'read-failed', `Cannot parse the output of \`plunge drift\`: ${error.says}.`);
   }
 }

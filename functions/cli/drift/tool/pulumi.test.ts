@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { readPulumi } from './pulumi.ts';
-import { type Answers, failed, played, printed, recording } from './tool-read.fixture.ts';
+import { failed, fakeToolRead, printed, recording, type ToolResponses } from './tool-read.fixture.ts';
 
 const version = ['pulumi version', printed('v3.259.0\n')] as const;
 const line = { tool: 'pulumi', root: { path: 'infra', stack: 'dev', varFiles: [] } } as const;
-const read = (answers: Answers, resource?: string) => {
-  const { asked, calls } = played(line, [version, ...answers], { read: 'refresh', ...(resource === undefined ? {} : { resource }) });
-  return { found: readPulumi(asked), calls };
+const read = (answers: ToolResponses, resource?: string) => {
+  const { request, calls } = fakeToolRead(line, [version, ...answers], { read: 'refresh', ...(resource === undefined ? {} : { resource }) });
+  return { found: readPulumi(request), calls };
 };
 const down = readFileSync(join(import.meta.dirname, '../../../../test/recordings/pulumi/refresh-provider-down.ndjson'), 'utf8');
 
@@ -50,13 +50,13 @@ describe('reading a Pulumi stack', () => {
     expect(others.length).toBeGreaterThan(0);
     const one = (urn: string) => `pulumi refresh --preview-only --json --non-interactive --color never --stack dev --target ${urn}`;
     const { found, calls } = read([
-      ...others.map((urn): Answers[number] => [one(urn), targeted(urn, 'same')]),
+      ...others.map((urn): ToolResponses[number] => [one(urn), targeted(urn, 'same')]),
       [one(broken ?? ''), targeted(broken ?? '', 'failed')],
       ['pulumi refresh', failed('', down)],
     ]);
     const { records } = await found;
     expect(records.filter(({ status }) => status === 'not-observed').map(({ address }) => address)).toEqual([broken]);
-    expect(calls.filter(({ line: said }) => said.includes('--target'))).toHaveLength(missed.length);
+    expect(calls.filter(({ line: output }) => output.includes('--target'))).toHaveLength(missed.length);
   });
 
   it('reads only the requested resource', async () => {
@@ -85,7 +85,7 @@ describe('reading a Pulumi stack', () => {
   });
 
   it('observes nothing if Pulumi is too old to stream', async () => {
-    const { asked } = played(line, [['pulumi version', printed('v3.228.0')]], { read: 'refresh' });
-    expect((await readPulumi(asked)).unread).toContain('3.229.0 or newer');
+    const { request } = fakeToolRead(line, [['pulumi version', printed('v3.228.0')]], { read: 'refresh' });
+    expect((await readPulumi(request)).unread).toContain('3.229.0 or newer');
   });
 });

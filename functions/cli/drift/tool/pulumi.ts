@@ -8,41 +8,41 @@ import { readPulumiStream } from '../../../../shared/drift/readers/pulumi-stream
 import { noSuchStackExitCode, refreshArgs, streamingEnvironment, versionArgs } from '../../../../shared/iac/pulumi/commands.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { ReadRefused } from '../refused-read.ts';
+import { launchProblem, notObserved, versionProblem } from './not-observed.ts';
 import { readPlunge } from './plunge.ts';
-import type { ToolFound, ToolRead } from './tool-read.ts';
-import { missingWords, unread, versionWords } from './unread.ts';
+import type { ToolRead, ToolReadResult } from './tool-read.ts';
 
 const of = { engine: 'pulumi', read: 'refresh' } as const;
 
-const mostOneByOne = 100;
+const maxIndividualRetries = 100;
 
 /**
  * Previews a refresh, which changes nothing and takes no lock. Pulumi stops at the first resource that fails, so the remaining ones are
  * retried individually.
  * @throws ReadRefused if the stack does not exist.
  */
-export async function readPulumi(asked: ToolRead): Promise<ToolFound> {
-  if (isOnPlunge(asked.folder)) return readPlunge(asked);
-  const { line, resource } = asked;
-  const version = await asked.call(versionArgs);
-  const fault = missingWords('pulumi', version.end) ?? versionWords(line, version.end === 'output' ? version.bytes.toString('utf8').trim() : undefined);
-  if (fault !== undefined) return unread(asked, of, 'cannot-read', fault);
-  const first = await refresh(asked, resource);
-  if ('failed' in first) return unread(asked, of, 'read-failed', first.failed);
+export async function readPulumi(request: ToolRead): Promise<ToolReadResult> {
+  if (isOnPlunge(request.folder)) return readPlunge(request);
+  const { line, resource } = request;
+  const version = await request.call(versionArgs);
+  const fault = launchProblem('pulumi', version.end) ?? versionProblem(line, version.end === 'output' ? version.bytes.toString('utf8').trim() : undefined);
+  if (fault !== undefined) return notObserved(request, of, 'cannot-read', fault);
+  const first = await refresh(request, resource);
+  if ('failed' in first) return notObserved(request, of, 'read-failed', first.failed);
   const records = new Map(first.records.map((record) => [record.address, record]));
-  const missed = resource === undefined ? first.records.filter(({ status }) => status === 'not-observed').slice(0, mostOneByOne) : [];
+  const missed = resource === undefined ? first.records.filter(({ status }) => status === 'not-observed').slice(0, maxIndividualRetries) : [];
   for (const { address } of missed) {
-    const again = await refresh(asked, address);
-    const found = 'failed' in again ? undefined : again.records.find((record) => record.address === address && record.status !== 'not-observed');
+    const retried = await refresh(request, address);
+    const found = 'failed' in retried ? undefined : retried.records.find((record) => record.address === address && record.status !== 'not-observed');
     if (found) records.set(address, found);
   }
-  const here = [...records.values()].filter(({ address }) => resource === undefined || address === resource);
-  if (resource !== undefined && here.length === 0) return unread(asked, of, 'not-reached', 'The refresh did not report this resource.');
-  const notes = isWhole([...records.values()]) ? first.notes.filter((note) => !note.startsWith('The refresh failed')) : first.notes;
-  return { ...of, records: here, notes };
+  const selected = [...records.values()].filter(({ address }) => resource === undefined || address === resource);
+  if (resource !== undefined && selected.length === 0) return notObserved(request, of, 'not-reached', 'The refresh did not report this resource.');
+  const notes = allObserved([...records.values()]) ? first.notes.filter((note) => !note.startsWith('The refresh failed')) : first.notes;
+  return { ...of, records: selected, notes };
 }
 
-const isWhole = (records: readonly DriftRecord[]): boolean => records.every(({ status }) => status !== 'not-observed');
+const allObserved = (records: readonly DriftRecord[]): boolean => records.every(({ status }) => status !== 'not-observed');
 
 async function refresh({ call, line: { root }, context }: ToolRead, target: string | undefined): Promise<DriftReading | { readonly failed: string }> {
   const stack = root.stack ?? '';
@@ -55,12 +55,12 @@ async function refresh({ call, line: { root }, context }: ToolRead, target: stri
     return readPulumiStream(inputBytes(ended.bytes), context);
   } catch (error) {
     if (!(error instanceof UnreadableError)) throw error;
-    return { failed: ended.end === 'failed' ? failedWords(ended, root) : `Cannot parse the output of \`pulumi refresh\`: ${error.says}.` };
+    return { failed: ended.end === 'failed' ? explainFailure(ended, root) : `Cannot parse the output of \`pulumi refresh\`: ${error.says}.` };
   }
 }
 
 /** Never quotes Pulumi's output, which may contain secret values. */
-function failedWords({ stderr }: Extract<CommandOutcome, { readonly end: 'failed' }>, { path, stack = '' }: ToolRead['line']['root']): string {
+function explainFailure({ stderr }: Extract<CommandOutcome, { readonly end: 'failed' }>, { path, stack = '' }: ToolRead['line']['root']): string {
   const see = `run \`pulumi refresh --preview-only --stack ${stack}\` in ${path} to see why`;
   if (/\bpassphrase\b/.test(stderr)) return 'Pulumi could not decrypt the stack’s secrets: set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE.';
   if (/\b(?:pulumi install|npm install|install dependencies)\b/.test(stderr))

@@ -57,10 +57,10 @@ esac
 
 /** Runs the command and captures its output. */
 async function drift(...argv: string[]) {
-  const said = { out: '', err: '' };
+  const output = { out: '', err: '' };
   const redactor = createRedactor();
   const write = (name: 'out' | 'err') => (text: string) => {
-    said[name] += text;
+    output[name] += text;
   };
   const way = (name: 'out' | 'err') => ({ write: write(name), isTTY: false, columns: 100 });
   const console = createConsole({ stdout: way('out'), stderr: way('err'), redactor, colour: false });
@@ -73,7 +73,7 @@ async function drift(...argv: string[]) {
     LOCKKEEPER_OWN: 'x',
     TF_WORKSPACE: 'other',
   };
-  const surroundings = {
+  const context = {
     redactor,
     reporter: console,
     version: '1.2.3',
@@ -82,14 +82,14 @@ async function drift(...argv: string[]) {
     signal: new AbortController().signal,
     log: () => undefined,
   };
-  const answer = await execute('drift', parsed.invocation, surroundings);
-  printDiagnostics(console, answer);
-  const printed = answer.text(console.screen);
+  const result = await execute('drift', parsed.invocation, context);
+  printDiagnostics(console, result);
+  const printed = result.text(console.screen);
   console.end();
-  return { exit: answer.exit, problem: answer.problem?.code, printed, complained: said.err };
+  return { exit: result.exit, problem: result.problem?.code, printed, stderr: output.err };
 }
 
-const documentOf = (answer: Awaited<ReturnType<typeof drift>>) => parseDriftDocument(answer.printed) as ReadDocument & { readonly stack?: unknown };
+const documentOf = (result: Awaited<ReturnType<typeof drift>>) => parseDriftDocument(result.printed) as ReadDocument & { readonly stack?: unknown };
 const calls = () =>
   readFileSync(join(bin, 'calls'), 'utf8')
     .trim()
@@ -98,16 +98,16 @@ const calls = () =>
 
 describe('drift of a stack line', () => {
   it('prints the tool’s records and exits with 0, even with drift (R3.13, R3.27, R3.32)', async () => {
-    const answer = await drift('--member', 'network', '--read', 'plan', '--env', 'production');
-    expect(answer).toMatchObject({ exit: 0, problem: undefined });
-    expect(documentOf(answer)).toMatchObject({
+    const result = await drift('--member', 'network', '--read', 'plan', '--env', 'production');
+    expect(result).toMatchObject({ exit: 0, problem: undefined });
+    expect(documentOf(result)).toMatchObject({
       contract: 1,
       member: 'network',
       environment: 'production',
       stack: { tool: 'terraform', path: 'infra' },
       counts: { drifted: 3, missing: 3, 'in-sync': 2 },
     });
-    expect(answer.printed + answer.complained).not.toContain('CANARY');
+    expect(result.printed + result.stderr).not.toContain('CANARY');
   });
 
   it('runs the tool in the root’s folder, with the user’s environment and temporary variable values', async () => {
@@ -130,9 +130,9 @@ describe('drift of a stack line', () => {
   });
 
   it('reads the state by default, which never fails a build', async () => {
-    const answer = await drift('--member', 'network', '--fail-on-drift');
-    expect(answer.exit).toBe(0);
-    expect(new Set(documentOf(answer).records.map(({ status, read }) => `${status} ${read}`))).toEqual(new Set(['recorded state']));
+    const result = await drift('--member', 'network', '--fail-on-drift');
+    expect(result.exit).toBe(0);
+    expect(new Set(documentOf(result).records.map(({ status, read }) => `${status} ${read}`))).toEqual(new Set(['recorded state']));
   });
 
   it('exits with 1 and DRIFT_FOUND under --fail-on-drift', async () => {
@@ -145,7 +145,7 @@ describe('drift of a stack line', () => {
     terraform({ plan: 1 });
     const fallen = await drift('--member', 'network', '--read', 'plan', '--stream');
     expect(JSON.parse(fallen.printed.split('\n')[0] ?? '')).toMatchObject({ type: 'drift-start', engine: 'terraform', read: 'state', fellBackFrom: 'plan' });
-    expect(fallen).toMatchObject({ exit: 0, complained: expect.stringContaining('Showing the recorded state instead') });
+    expect(fallen).toMatchObject({ exit: 0, stderr: expect.stringContaining('Showing the recorded state instead') });
   });
 
   it('filters by --resource, and reports an unmatched address as not observed', async () => {
@@ -166,9 +166,9 @@ describe('drift of a stack line', () => {
 
   it('exits with 1 if nothing was observed', async () => {
     terraform({ version: '1.4.0' });
-    const answer = await drift('--member', 'network', '--read', 'plan');
-    expect(answer).toMatchObject({ exit: 1, problem: 'DRIFT_NOT_READ', complained: expect.stringContaining('1.5.0 or newer') });
-    expect(documentOf(answer).records).toEqual([expect.objectContaining({ address: 'network', status: 'not-observed', node: null })]);
+    const result = await drift('--member', 'network', '--read', 'plan');
+    expect(result).toMatchObject({ exit: 1, problem: 'DRIFT_NOT_READ', stderr: expect.stringContaining('1.5.0 or newer') });
+    expect(documentOf(result).records).toEqual([expect.objectContaining({ address: 'network', status: 'not-observed', node: null })]);
   });
 
   it.each([
@@ -180,9 +180,9 @@ describe('drift of a stack line', () => {
     ['env-required', ['--member', 'elsewhere']],
     ['command-failed', ['--member', 'elsewhere', '--env', 'preview']],
   ])('fails with %s without running the tool (R3.28)', async (code, argv) => {
-    const answer = await drift(...argv);
-    expect(answer.exit).toBe(1);
-    expect(documentOf(answer)).toMatchObject({ records: [], error: { code } });
+    const result = await drift(...argv);
+    expect(result.exit).toBe(1);
+    expect(documentOf(result)).toMatchObject({ records: [], error: { code } });
     expect(calls()).toEqual(['']);
     expect(await drift(...argv, '--stream')).toMatchObject({ exit: 1, printed: '' });
   });

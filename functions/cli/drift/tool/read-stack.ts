@@ -9,20 +9,20 @@ import { listed, quoted } from '../../../../shared/errors/quoted.ts';
 import type { StackLine } from '../../../../shared/model/op/op.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
-import type { Surroundings } from '../../model/context.ts';
+import type { Context } from '../../model/context.ts';
 import type { DriftInput } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
-import { only } from '../filter-records.ts';
-import { isPathsAlone, memberKey, pathsAlone } from '../fingerprints.ts';
+import { filterRecords } from '../filter-records.ts';
+import { fingerprintHint, hasPathOnlyDrift, memberKey } from '../fingerprints.ts';
 import { ReadRefused } from '../refused-read.ts';
-import type { Printed } from '../result.ts';
-import { shownIn } from '../visible-attributes.ts';
+import type { DriftOutcome } from '../result.ts';
+import { visibleAttributes } from '../visible-attributes.ts';
 import { writeValues } from './line-inputs.ts';
 import { readPulumi } from './pulumi.ts';
-import { stackAtHand } from './stack-line.ts';
+import { findStackLine } from './stack-line.ts';
 import { readTerraform } from './terraform.ts';
 import { readTerragrunt } from './terragrunt.ts';
-import { type Call, graphOf, type ToolFound, type ToolRead } from './tool-read.ts';
+import { graphOf, type RunTool, type ToolRead, type ToolReadResult } from './tool-read.ts';
 
 /** Large stacks are slow to plan, and the user can press Ctrl-C. */
 const timeoutMs = 60 * 60_000;
@@ -31,18 +31,18 @@ const timeoutMs = 60 * 60_000;
  * Reads one stack in the working tree, with the user's own tool and credentials. Does not initialize, lock or modify the folder.
  * @throws ReadRefused; Interrupted; LockkeeperError if the plan file or folder cannot be read.
  */
-export async function readStack(invocation: DriftInput, surroundings: Surroundings): Promise<Printed> {
-  const { member = '', resource, components } = invocation;
+export async function readStack(input: DriftInput, context: Context): Promise<DriftOutcome> {
+  const { member = '', resource, components } = input;
   if (components) throw new ReadRefused('read-unsupported', '--components is not supported for stacks. Remove the flag.');
-  const { line, environment, root } = await stackAtHand(invocation, surroundings);
-  const read = readOf(line, invocation.read);
-  const folder = folderOf(root, line);
-  const key = memberKey(member, surroundings);
-  const show = shownIn({ ...invocation, env: environment }, surroundings.cwd);
+  const { line, environment, root } = await findStackLine(input, context);
+  const read = selectRead(line, input.read);
+  const folder = resolveFolder(root, line);
+  const key = memberKey(member, context);
+  const show = visibleAttributes({ ...input, env: environment }, context.cwd);
   const scratch = mkdtempSync(join(tmpdir(), 'lockkeeper-drift-'));
   try {
     const observedAt = new Date(systemClock.now()).toISOString();
-    const asked: ToolRead = {
+    const request: ToolRead = {
       member,
       line,
       read,
@@ -50,26 +50,26 @@ export async function readStack(invocation: DriftInput, surroundings: Surroundin
       context: { member, observedAt, show, graph: graphOf(member), ...(key === undefined ? {} : { key }) },
       folder,
       scratch,
-      ...callIn(folder, line, surroundings),
+      ...createToolRunner(folder, line, context),
     };
-    const found = await readWithTool(asked);
-    throwIfInterrupted(surroundings.signal);
-    return printed(found, asked, { environment, version: surroundings.version, note: surroundings.reporter.note });
+    const found = await readWithTool(request);
+    throwIfInterrupted(context.signal);
+    return toOutcome(found, request, { environment, version: context.version, note: context.reporter.note });
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
 /** @throws ReadRefused */
-function readOf({ tool }: StackLine, asked: Read | undefined): Read {
+function selectRead({ tool }: StackLine, request: Read | undefined): Read {
   const reads: readonly Read[] = tool === 'pulumi' ? ['refresh'] : ['state', 'plan'];
-  const read = asked ?? reads[0];
+  const read = request ?? reads[0];
   if (read !== undefined && reads.includes(read)) return read;
-  throw new ReadRefused('read-unsupported', `--read ${asked} is not supported for ${tool}. Use ${listed(reads, 'or')}.`);
+  throw new ReadRefused('read-unsupported', `--read ${request} is not supported for ${tool}. Use ${listed(reads, 'or')}.`);
 }
 
 /** @throws LockkeeperError PARAM_INVALID unless the path is a folder inside the repository. */
-function folderOf(root: string, { root: { path } }: StackLine): string {
+function resolveFolder(root: string, { root: { path } }: StackLine): string {
   const folder = join(root, path);
   try {
     const [real, top] = [realpathSync(folder), realpathSync(root)];
@@ -83,33 +83,34 @@ function folderOf(root: string, { root: { path } }: StackLine): string {
 }
 
 /** The tool inherits the user's environment, except LOCKKEEPER_* and the variables that select a workspace or stack. */
-function callIn(folder: string, { tool }: StackLine, { environment, signal }: Surroundings): Pick<ToolRead, 'call' | 'environment'> {
+function createToolRunner(folder: string, { tool }: StackLine, { environment, signal }: Context): Pick<ToolRead, 'call' | 'environment'> {
   const own = Object.entries(environment).filter((one): one is [string, string] => one[1] !== undefined && !one[0].startsWith('LOCKKEEPER_'));
-  const seen = Object.fromEntries(own.filter(([name]) => name !== 'TF_WORKSPACE' && name !== 'PULUMI_STACK'));
-  const call: Call = (args, variables = {}, program = tool) =>
-    runCommand({ program, args, folder, environment: { ...seen, ...variables }, timeoutMs, mostBytes: maxInputBytes, signal });
-  return { call, environment: seen };
+  const inherited = Object.fromEntries(own.filter(([name]) => name !== 'TF_WORKSPACE' && name !== 'PULUMI_STACK'));
+  const call: RunTool = (args, variables = {}, program = tool) =>
+    runCommand({ program, args, folder, environment: { ...inherited, ...variables }, timeoutMs, mostBytes: maxInputBytes, signal });
+  return { call, environment: inherited };
 }
 
-function readWithTool(asked: ToolRead): Promise<ToolFound> {
-  if (asked.line.tool === 'pulumi') return readPulumi(asked);
-  if (asked.line.tool === 'terragrunt') return readTerragrunt(asked);
-  writeValues(asked);
-  return readTerraform(asked);
+function readWithTool(request: ToolRead): Promise<ToolReadResult> {
+  if (request.line.tool === 'pulumi') return readPulumi(request);
+  if (request.line.tool === 'terragrunt') return readTerragrunt(request);
+  writeValues(request);
+  return readTerraform(request);
 }
 
-function printed(
-  { engine, read, records, notes, unread }: ToolFound,
+function toOutcome(
+  { engine, read, records, notes, unread }: ToolReadResult,
   { member, resource, context, line }: ToolRead,
   by: { readonly environment: string; readonly version: string; readonly note: (text: string) => void },
-): Printed {
+): DriftOutcome {
   const { observedAt, key } = context;
-  if (key === undefined && isPathsAlone(records)) by.note(pathsAlone);
-  const asked = resource === undefined || unread !== undefined ? records : only(records, { read, resource }, { member, engine, observedAt }, context.graph);
-  const about = { environment: by.environment, stack: stackWords(line), ...(notes.length === 0 ? {} : { notes }) };
-  const document = readDocument({ member, lockkeeper: by.version }, asked, about);
+  if (key === undefined && hasPathOnlyDrift(records)) by.note(fingerprintHint);
+  const request =
+    resource === undefined || unread !== undefined ? records : filterRecords(records, { read, resource }, { member, engine, observedAt }, context.graph);
+  const about = { environment: by.environment, stack: describeStack(line), ...(notes.length === 0 ? {} : { notes }) };
+  const document = readDocument({ member, lockkeeper: by.version }, request, about);
   const problem = unread === undefined ? {} : { unread: { code: 'DRIFT_NOT_READ', message: unread, details: { reason: 'command-failed' } } as const };
   return { document, read, engine, ...problem };
 }
 
-const stackWords = ({ tool, root: { path, stack } }: StackLine) => ({ tool, path, ...(stack === undefined ? {} : { stack }) });
+const describeStack = ({ tool, root: { path, stack } }: StackLine) => ({ tool, path, ...(stack === undefined ? {} : { stack }) });

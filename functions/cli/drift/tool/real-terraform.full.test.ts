@@ -8,24 +8,24 @@ import { minimumVersions, versionFault } from '../../../../shared/iac/values/ver
 import type { StackLine } from '../../../../shared/model/op/op.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
 import { readTerraform } from './terraform.ts';
-import { played } from './tool-read.fixture.ts';
+import { fakeToolRead } from './tool-read.fixture.ts';
 
 const environment = { PATH: process.env['PATH'] ?? '', HOME: tmpdir(), CHECKPOINT_DISABLE: '1', TF_CLI_CONFIG_FILE: '/dev/null' };
-const there = (['terraform', 'tofu'] as const).flatMap((tool) => {
+const installedTools = (['terraform', 'tofu'] as const).flatMap((tool) => {
   try {
-    const said = execFileSync(tool, ['version', '-json'], { env: environment, stdio: ['ignore', 'pipe', 'ignore'] }).toString();
-    const { terraform_version: version } = JSON.parse(said) as { terraform_version: string };
+    const output = execFileSync(tool, ['version', '-json'], { env: environment, stdio: ['ignore', 'pipe', 'ignore'] }).toString();
+    const { terraform_version: version } = JSON.parse(output) as { terraform_version: string };
     return versionFault(tool, version, undefined) === undefined ? [{ tool, version }] : [];
   } catch {
     return [];
   }
 });
 
-it(`says what real tool these tests ran with: ${there.map(({ tool, version }) => `${tool} ${version}`).join(', ') || 'none, nothing below was run'}`, () => {
-  expect(Object.keys(minimumVersions)).toContain(there[0]?.tool ?? 'terraform');
+it(`says what real tool these tests ran with: ${installedTools.map(({ tool, version }) => `${tool} ${version}`).join(', ') || 'none, nothing below was run'}`, () => {
+  expect(Object.keys(minimumVersions)).toContain(installedTools[0]?.tool ?? 'terraform');
 });
 
-describe.each(there)('$tool $version in a user’s folder', ({ tool }) => {
+describe.each(installedTools)('$tool $version in a user’s folder', ({ tool }) => {
   let folder: string;
   let scratch: string;
   beforeAll(() => {
@@ -51,17 +51,17 @@ module "inner" { source = "./inner" }
     for (const one of [folder, scratch]) rmSync(one, { recursive: true });
   });
 
-  const typed = (...args: string[]) => execFileSync(tool, args, { cwd: folder, env: environment, stdio: ['ignore', 'pipe', 'pipe'] }).toString();
+  const flags = (...args: string[]) => execFileSync(tool, args, { cwd: folder, env: environment, stdio: ['ignore', 'pipe', 'pipe'] }).toString();
   const reading = (more: Partial<StackLine> = {}, read: 'plan' | 'state' = 'plan') =>
     readTerraform(
-      played({ tool, ...more }, [], {
+      fakeToolRead({ tool, ...more }, [], {
         read,
         folder,
         scratch,
         environment,
         call: (args, variables = {}) =>
           runCommand({ program: tool, args, folder, environment: { ...environment, ...variables }, timeoutMs: 120_000, mostBytes: 10_000_000 }),
-      }).asked,
+      }).request,
     );
 
   /** Lists every file and folder with its content. */
@@ -83,7 +83,7 @@ module "inner" { source = "./inner" }
   });
 
   it('reports pending before the first apply and in sync after, leaving the folder unchanged', async () => {
-    typed('init', '-input=false');
+    flags('init', '-input=false');
     const before = contents();
     const statusOf = async (...more: Parameters<typeof reading>) =>
       Object.fromEntries((await reading(...more)).records.map(({ address, status }) => [address, status]));
@@ -94,7 +94,7 @@ module "inner" { source = "./inner" }
       'terraform_data.secretive': 'pending',
     });
     expect(contents()).toEqual(before);
-    typed('apply', '-auto-approve', '-input=false', `-var-file=${join(scratch, 'values.tfvars.json')}`);
+    flags('apply', '-auto-approve', '-input=false', `-var-file=${join(scratch, 'values.tfvars.json')}`);
     const applied = contents();
     expect(new Set(Object.values(await statusOf()))).toEqual(new Set(['in-sync']));
     expect(new Set(Object.values(await statusOf({}, 'state')))).toEqual(new Set(['recorded']));
@@ -126,11 +126,11 @@ module "inner" { source = "./inner" }
   });
 
   it('uses the default workspace, whichever is selected', async () => {
-    typed('workspace', 'new', 'green');
+    flags('workspace', 'new', 'green');
     expect(new Set((await reading()).records.map(({ status }) => status))).toEqual(new Set(['in-sync']));
     expect(new Set((await reading({ root: { path: 'infra', stack: 'green', varFiles: [] } })).records.map(({ status }) => status))).toEqual(
       new Set(['pending']),
     );
-    expect(typed('workspace', 'show').trim()).toBe('green');
+    expect(flags('workspace', 'show').trim()).toBe('green');
   });
 });

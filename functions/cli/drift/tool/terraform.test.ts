@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ReadRefused } from '../refused-read.ts';
 import { readTerraform } from './terraform.ts';
-import { failed, played, printed, recording, terraformVersion } from './tool-read.fixture.ts';
+import { failed, fakeToolRead, printed, recording, terraformVersion } from './tool-read.fixture.ts';
 
 const state = ['terraform show -json -no-color', recording('terraform-drift/state-before.json')] as const;
 const shownPlan = ['terraform show -json -no-color /', recording('terraform-drift/plan-drift.json')] as const;
@@ -9,8 +9,8 @@ const broken = JSON.stringify({ type: 'diagnostic', diagnostic: { severity: 'err
 
 describe('reading a Terraform root with a plan', () => {
   it('reports drifted paths without values', async () => {
-    const { asked, calls } = played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], shownPlan]);
-    const { records, read, unread } = await readTerraform(asked);
+    const { request, calls } = fakeToolRead({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], shownPlan]);
+    const { records, read, unread } = await readTerraform(request);
     expect({ read, unread }).toEqual({ read: 'plan', unread: undefined });
     expect(records.filter(({ status }) => status === 'drifted').map(({ address }) => address)).toContain('module.inner.restapi_object.child');
     expect(JSON.stringify(records)).not.toContain('CANARY');
@@ -23,9 +23,9 @@ describe('reading a Terraform root with a plan', () => {
 
   it('shows only the listed values', async () => {
     const shown = await readTerraform(
-      played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], shownPlan], {
-        context: { ...played({ tool: 'terraform' }, []).asked.context, show: [{ type: 'restapi_object', segments: ['api_data', 'name'] }] },
-      }).asked,
+      fakeToolRead({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], shownPlan], {
+        context: { ...fakeToolRead({ tool: 'terraform' }, []).request.context, show: [{ type: 'restapi_object', segments: ['api_data', 'name'] }] },
+      }).request,
     );
     expect(JSON.stringify(shown.records)).toContain('edited-by-hand');
     expect(JSON.stringify(shown.records)).not.toContain('CANARY');
@@ -33,7 +33,7 @@ describe('reading a Terraform root with a plan', () => {
 
   it('places resources under their root, except those whose block was removed (R3.17)', async () => {
     const mixed = ['terraform show -json -no-color /', recording('terraform/plan-mixed.json')] as const;
-    const { records } = await readTerraform(played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], mixed]).asked);
+    const { records } = await readTerraform(fakeToolRead({ tool: 'terraform' }, [terraformVersion, ['terraform plan', printed('')], mixed]).request);
     const undeclared = records.filter(({ status, address }) => status === 'undeclared' && !address.includes('['));
     expect(undeclared.length).toBeGreaterThan(0);
     expect(new Set(undeclared.map(({ node }) => node))).toEqual(new Set([null]));
@@ -42,8 +42,8 @@ describe('reading a Terraform root with a plan', () => {
   });
 
   it('falls back to the state if the plan fails, and marks each record (R3.23)', async () => {
-    const { asked } = played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', failed('', broken)], state]);
-    const { records, read, notes } = await readTerraform(asked);
+    const { request } = fakeToolRead({ tool: 'terraform' }, [terraformVersion, ['terraform plan', failed('', broken)], state]);
+    const { records, read, notes } = await readTerraform(request);
     expect(read).toBe('state');
     expect(records.length).toBeGreaterThan(5);
     expect(new Set(records.map((record) => `${record.status} ${record.read} ${record.fellBackFrom}`))).toEqual(new Set(['recorded state plan']));
@@ -53,7 +53,7 @@ describe('reading a Terraform root with a plan', () => {
 
   it('gives a hint without quoting the tool if both reads fail (R3.9)', async () => {
     const { records, unread } = await readTerraform(
-      played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', failed('', broken)], ['terraform show', failed('CANARY-too')]]).asked,
+      fakeToolRead({ tool: 'terraform' }, [terraformVersion, ['terraform plan', failed('', broken)], ['terraform show', failed('CANARY-too')]]).request,
     );
     expect(records).toEqual([expect.objectContaining({ address: 'network', status: 'not-observed', read: 'plan' })]);
     expect(records[0]?.unobserved).toEqual({ reason: 'read-failed', detail: expect.stringContaining('run `terraform plan -lock=false` in infra') });
@@ -62,8 +62,8 @@ describe('reading a Terraform root with a plan', () => {
 
   it('reports an uninitialized root without initializing it (R3.24)', async () => {
     const init = failed('│ Error: Module not installed\n│ run "terraform\n│ init" to install all modules');
-    const { asked, calls } = played({ tool: 'terraform' }, [terraformVersion, ['terraform plan', init], ['terraform show', init]]);
-    expect((await readTerraform(asked)).records[0]?.unobserved).toEqual({
+    const { request, calls } = fakeToolRead({ tool: 'terraform' }, [terraformVersion, ['terraform plan', init], ['terraform show', init]]);
+    expect((await readTerraform(request)).records[0]?.unobserved).toEqual({
       reason: 'read-failed',
       detail: expect.stringContaining('run `terraform init` in infra'),
     });
@@ -75,8 +75,10 @@ describe('reading an OpenTofu root from its state', () => {
   const tofu = ['tofu version', printed('{"terraform_version":"1.12.6"}')] as const;
 
   it('reports recorded resources without a refresh (R3.9)', async () => {
-    const { asked, calls } = played({ tool: 'tofu' }, [tofu, ['tofu show -json', recording('opentofu-drift/state-before.json')]], { read: 'state' });
-    const { records, engine } = await readTerraform(asked);
+    const { request, calls } = fakeToolRead({ tool: 'tofu' }, [tofu, ['tofu show -json', recording('opentofu-drift/state-before.json')]], {
+      read: 'state',
+    });
+    const { records, engine } = await readTerraform(request);
     expect(engine).toBe('tofu');
     expect(new Set(records.map(({ status }) => status))).toEqual(new Set(['recorded']));
     expect(calls.map(({ line }) => line)).toEqual(['tofu version -json', 'tofu show -json -no-color']);
@@ -85,17 +87,19 @@ describe('reading an OpenTofu root from its state', () => {
   it('selects the line’s workspace by variable', async () => {
     const line = { tool: 'tofu', root: { path: 'infra', stack: 'blue', varFiles: [] } } as const;
     const workspaces = ['tofu workspace list', printed('  default\n* green\n  blue\n\n')] as const;
-    const { asked, calls } = played(line, [tofu, workspaces, ['tofu show -json', recording('opentofu-drift/state-before.json')]], { read: 'state' });
-    await readTerraform(asked);
+    const { request, calls } = fakeToolRead(line, [tofu, workspaces, ['tofu show -json', recording('opentofu-drift/state-before.json')]], {
+      read: 'state',
+    });
+    await readTerraform(request);
     expect(calls.map(({ variables }) => variables['TF_WORKSPACE'])).toEqual([undefined, undefined, 'blue']);
   });
 
   it('fails if the workspace does not exist (R3.31)', async () => {
     const line = { tool: 'tofu', root: { path: 'infra', stack: 'red', varFiles: [] } } as const;
-    const { asked, calls } = played(line, [tofu, ['tofu workspace list', printed('* default\n  reddish\n')]], { read: 'state' });
-    await expect(readTerraform(asked)).rejects.toThrow(ReadRefused);
-    await expect(readTerraform(asked)).rejects.toMatchObject({ code: 'no-drift-read', message: expect.stringContaining('workspace red was not found') });
-    expect(calls.every(({ line: said }) => /version|workspace list/.test(said))).toBe(true);
+    const { request, calls } = fakeToolRead(line, [tofu, ['tofu workspace list', printed('* default\n  reddish\n')]], { read: 'state' });
+    await expect(readTerraform(request)).rejects.toThrow(ReadRefused);
+    await expect(readTerraform(request)).rejects.toMatchObject({ code: 'no-drift-read', message: expect.stringContaining('workspace red was not found') });
+    expect(calls.every(({ line: output }) => /version|workspace list/.test(output))).toBe(true);
   });
 });
 
@@ -106,9 +110,9 @@ describe('a tool that cannot be used', () => {
     ['is too old', printed('{"terraform_version":"1.4.7"}'), undefined, '1.5.0 or newer'],
     ['is another one than the line pins', printed('{"terraform_version":"1.11.4"}'), '1.10.0', 'pins terraform 1.10.0'],
     ['does not say its version', printed('nothing of the kind'), undefined, 'Cannot determine the version'],
-  ])('%s: nothing is observed, and the record says what to do', async (_, answer, version, says) => {
-    const { asked, calls } = played({ tool: 'terraform', ...(version === undefined ? {} : { version }) }, [['terraform version', answer]]);
-    const { records } = await readTerraform(asked);
+  ])('%s: nothing is observed, and the record says what to do', async (_, result, version, says) => {
+    const { request, calls } = fakeToolRead({ tool: 'terraform', ...(version === undefined ? {} : { version }) }, [['terraform version', result]]);
+    const { records } = await readTerraform(request);
     expect(records).toEqual([
       expect.objectContaining({ status: 'not-observed', unobserved: { reason: 'cannot-read', detail: expect.stringContaining(says) } }),
     ]);

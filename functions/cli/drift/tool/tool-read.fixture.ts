@@ -10,12 +10,12 @@ export const printed = (text: string): CommandOutcome => ({ end: 'output', bytes
 export const failed = (stderr: string, text = '', exit = 'exit 1'): CommandOutcome => ({ end: 'failed', exit, bytes: Buffer.from(text), stderr });
 
 /** Fake tool responses, matched by command prefix. An unmatched call fails the test. */
-export type Answers = readonly (readonly [words: string, answer: CommandOutcome])[];
+export type ToolResponses = readonly (readonly [words: string, answer: CommandOutcome])[];
 
 /** Returns a read that uses a fake tool, and the calls made to it. */
-export function played(line: Pick<StackLine, 'tool'> & Partial<StackLine>, answers: Answers, more: Partial<ToolRead> = {}) {
+export function fakeToolRead(line: Pick<StackLine, 'tool'> & Partial<StackLine>, responses: ToolResponses, more: Partial<ToolRead> = {}) {
   const calls: { readonly line: string; readonly variables: Readonly<Record<string, string>> }[] = [];
-  const asked: ToolRead = {
+  const request: ToolRead = {
     member: 'network',
     line: { root: { path: 'infra', varFiles: [] }, variables: {}, secretVariables: [], ...line },
     read: 'plan',
@@ -26,13 +26,13 @@ export function played(line: Pick<StackLine, 'tool'> & Partial<StackLine>, answe
     call: async (args, variables = {}, program = line.tool) => {
       const said = [program, ...args].join(' ');
       calls.push({ line: said, variables });
-      const found = answers.find(([words]) => said.startsWith(words));
+      const found = responses.find(([words]) => said.startsWith(words));
       if (found === undefined) throw new Error(`nothing is played for ${said}`);
       return found[1];
     },
     ...more,
   };
-  return { asked, calls };
+  return { request, calls };
 }
 
 export const terraformVersion = ['terraform version', printed('{"terraform_version":"1.11.4"}')] as const;

@@ -5,7 +5,7 @@ import type { StackLine } from '../../../../shared/model/op/op.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 
 /** Runs the line's tool, or `program`, in the stack's folder. `variables` are added to the user's environment. */
-export type Call = (args: readonly string[], variables?: Readonly<Record<string, string>>, program?: string) => Promise<CommandOutcome>;
+export type RunTool = (args: readonly string[], variables?: Readonly<Record<string, string>>, program?: string) => Promise<CommandOutcome>;
 
 /** A request to read a stack in the user's working tree. */
 export interface ToolRead {
@@ -24,11 +24,11 @@ export interface ToolRead {
   readonly scratch: string;
   /** The variables that the tool inherits. */
   readonly environment: Readonly<Record<string, string>>;
-  readonly call: Call;
+  readonly call: RunTool;
 }
 
 /** `unread` gives the reason if nothing could be observed. */
-export interface ToolFound {
+export interface ToolReadResult {
   readonly engine: Engine;
   readonly read: Read;
   readonly records: readonly DriftRecord[];

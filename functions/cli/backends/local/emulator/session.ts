@@ -3,7 +3,7 @@ import { type Attached, acquireOrAttach, type Held } from '../../../../../infra/
 import { type LocalStack, startLocalStack } from '../../../../../infra/local/stack.ts';
 import { LockkeeperError } from '../../../../../shared/errors/error.ts';
 import type { Session } from '../../../model/session.ts';
-import { storeOf } from '../../store.ts';
+import { createStore } from '../../store.ts';
 import { fakeVariables, startFakeCloud } from './fake-cloud.ts';
 import { handlers } from './handlers.ts';
 import { programs } from './programs.ts';
@@ -25,38 +25,38 @@ export interface SessionOptions {
 }
 
 /** Tells attached processes that this emulator has no workers. */
-const lookingOnly = 'LOCKKEEPER_LOOKING_ONLY';
+const readOnlyMarker = 'LOCKKEEPER_LOOKING_ONLY';
 
 /** How long a writing command waits for a read-only command to release the folder. */
-const patience = 30_000;
+const readerTimeoutMs = 30_000;
 
 /**
  * Locks the state folder and starts the emulator, or attaches to the process that holds the lock.
  * @throws LockkeeperError STATE_FOLDER, TEMPLATE_UNSUPPORTED
  */
 export async function openSession(options: SessionOptions): Promise<Session> {
-  const end = Date.now() + patience;
+  const end = Date.now() + readerTimeoutMs;
   for (;;) {
-    const taken = await acquireOrAttach(options.folder, { command: options.command });
-    if (taken.held) return hold(taken, options);
-    if (options.purpose === 'read' || taken.environment[lookingOnly] === undefined) return use(taken, options);
-    taken.detach();
-    if (Date.now() > end) throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${options.folder} is still in use by \`${taken.holder.command}\`.` });
+    const lock = await acquireOrAttach(options.folder, { command: options.command });
+    if (lock.held) return serve(lock, options);
+    if (options.purpose === 'read' || lock.environment[readOnlyMarker] === undefined) return attach(lock, options);
+    lock.detach();
+    if (Date.now() > end) throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${options.folder} is still in use by \`${lock.holder.command}\`.` });
     await setTimeout(50);
   }
 }
 
-async function hold(held: Held, options: SessionOptions): Promise<Session> {
+async function serve(held: Held, options: SessionOptions): Promise<Session> {
   const since = Date.now();
-  let parts: Parts | undefined;
+  let emulator: Emulator | undefined;
   try {
-    parts = await startParts(options);
+    emulator = await startEmulator(options);
   } catch (error) {
     await held.release();
     throw error;
   }
-  const { stack, stop } = parts;
-  const shared = { ...stack.functionEnvironment('run-controller'), ...(options.purpose === 'read' ? { [lookingOnly]: '1' } : {}) };
+  const { stack, stop } = emulator;
+  const shared = { ...stack.functionEnvironment('run-controller'), ...(options.purpose === 'read' ? { [readOnlyMarker]: '1' } : {}) };
   held.share(shared);
   const abandon = async () => {
     await stop();
@@ -64,7 +64,7 @@ async function hold(held: Held, options: SessionOptions): Promise<Session> {
   };
   return {
     holds: true,
-    store: storeOf(shared),
+    store: createStore(shared),
     since,
     async close() {
       if (held.attached() > 0)
@@ -76,21 +76,21 @@ async function hold(held: Held, options: SessionOptions): Promise<Session> {
   };
 }
 
-function use(attached: Attached, { purpose, note }: SessionOptions): Session {
+function attach(attached: Attached, { purpose, note }: SessionOptions): Session {
   const { holder, environment } = attached;
   if (purpose === 'write') {
     note(`Using the local emulator started by \`${holder.command}\` (process ${holder.pid}), with the credentials of that process.`);
   }
   const detach = async () => attached.detach();
-  return { holds: false, store: storeOf(environment), since: 0, close: detach, abandon: detach };
+  return { holds: false, store: createStore(environment), since: 0, close: detach, abandon: detach };
 }
 
-interface Parts {
+interface Emulator {
   readonly stack: LocalStack;
   readonly stop: () => Promise<void>;
 }
 
-async function startParts(options: SessionOptions): Promise<Parts> {
+async function startEmulator(options: SessionOptions): Promise<Emulator> {
   const { folder, purpose, sim, log } = options;
   const cloud = sim && purpose === 'write' ? await startFakeCloud(folder) : undefined;
   const source = cloud ? fakeVariables(cloud) : { SECRETS_SOURCE: 'environment' };

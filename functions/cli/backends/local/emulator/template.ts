@@ -15,16 +15,16 @@ export const packagedTemplate = (): Template => JSON.parse(readFileSync(new URL(
 /** Sets how many lines are processed in parallel. AWS requires at least 2; the emulator also accepts 1. */
 export function withConcurrency(template: Template, lines: number): Template {
   const worker = Object.entries(template.Resources).find(([, { Metadata }]) => Metadata?.['lockkeeper:entry'] === 'line-worker')?.[0];
-  return changed(template, ({ Properties = {} }) => {
-    const reads = (Properties['FunctionName'] as { Ref?: string } | undefined)?.Ref;
-    return reads === worker && reads !== undefined ? { ...Properties, ScalingConfig: { MaximumConcurrency: lines } } : undefined;
+  return editEventSources(template, ({ Properties = {} }) => {
+    const consumer = (Properties['FunctionName'] as { Ref?: string } | undefined)?.Ref;
+    return consumer === worker && consumer !== undefined ? { ...Properties, ScalingConfig: { MaximumConcurrency: lines } } : undefined;
   });
 }
 
 /** Disables the queue consumers, so that a read-only command cannot advance a run. */
-export const withoutWorkers = (template: Template): Template => changed(template, ({ Properties }) => ({ ...Properties, Enabled: false }));
+export const withoutWorkers = (template: Template): Template => editEventSources(template, ({ Properties }) => ({ ...Properties, Enabled: false }));
 
-function changed(template: Template, change: (mapping: Resource) => Readonly<Record<string, unknown>> | undefined): Template {
+function editEventSources(template: Template, change: (mapping: Resource) => Readonly<Record<string, unknown>> | undefined): Template {
   const resources = Object.entries(template.Resources).map(([id, resource]) => {
     const Properties = resource.Type === 'AWS::Lambda::EventSourceMapping' ? change(resource) : undefined;
     return [id, Properties === undefined ? resource : { ...resource, Properties }];

@@ -2,8 +2,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { askedRun } from '../../../test/support/ports/people.ts';
 import { openWorkbench } from '../../../test/support/ports/workbench.ts';
 import type { Progress } from '../model/context.ts';
-import type { LastingSession } from '../model/session.ts';
-import { finishSuperseded, untilRest } from './await-run.ts';
+import type { RecoverableSession } from '../model/session.ts';
+import { finishSuperseded, pollRun } from './poll-run.ts';
 
 it('waits until a superseded run has closed its approval request', async () => {
   const bench = openWorkbench();
@@ -16,7 +16,7 @@ it('waits until a superseded run has closed its approval request', async () => {
 
   // The remaining messages are delivered only once the command is waiting.
   const progress = { show: () => void bench.quiet() } as unknown as Progress;
-  const sessions = { current: () => ({ holds: false, store: bench.world() }) } as unknown as LastingSession;
+  const sessions = { current: () => ({ holds: false, store: bench.world() }) } as unknown as RecoverableSession;
   await finishSuperseded(sessions, [older.id, newer], { progress, signal: new AbortController().signal });
   expect(await bench.run(older.id)).toMatchObject({ phase: 'done', outcome: 'superseded' });
 });
@@ -36,9 +36,9 @@ it('counts only the lines of the phase that it names', async () => {
       return item && { ...item, phase: phases.shift() ?? 'done' };
     },
   };
-  const sessions = { current: () => ({ holds: false, store: { ...store, table } }) } as unknown as LastingSession;
+  const sessions = { current: () => ({ holds: false, store: { ...store, table } }) } as unknown as RecoverableSession;
   const show = vi.fn();
-  await untilRest(sessions, run.id, { progress: { show, clear: vi.fn() }, signal: new AbortController().signal, everyMs: 0 });
+  await pollRun(sessions, run.id, { progress: { show, clear: vi.fn() }, signal: new AbortController().signal, everyMs: 0 });
   expect(show.mock.calls).toEqual([
     ['Applying', `1 of 1 line, run ${run.id.slice(0, 8)}`],
     ['Finishing', `run ${run.id.slice(0, 8)}`],

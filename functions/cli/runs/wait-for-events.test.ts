@@ -3,8 +3,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { commitOf, openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
 import { Interrupted } from '../model/interrupted.ts';
-import type { LastingSession } from '../model/session.ts';
-import { type Staying, untilOver } from './await-event.ts';
+import type { RecoverableSession } from '../model/session.ts';
+import { type EventWaitOptions, waitForEvents } from './wait-for-events.ts';
 
 let bench: Workbench;
 let waiting: Run;
@@ -20,21 +20,21 @@ beforeEach(async () => {
 });
 
 /** Waits for the run while delivering queued messages. */
-async function stay(staying: Staying, signal: AbortSignal = new AbortController().signal) {
+async function wait(options: EventWaitOptions, signal: AbortSignal = new AbortController().signal) {
   const world = bench.world();
   const session = { holds: true, store: world, since: 0 };
-  const sessions = { current: () => session, recover: async () => false } as unknown as LastingSession;
+  const sessions = { current: () => session, recover: async () => false } as unknown as RecoverableSession;
   const progress = { show: (step: string, detail?: string) => void shown.push(`${step}: ${detail}`), clear: () => undefined };
   let over = false;
-  const stayed = untilOver(sessions, waiting, { progress, signal, everyMs: 1 }, staying).finally(() => {
+  const result = waitForEvents(sessions, waiting, { progress, signal, everyMs: 1 }, options).finally(() => {
     over = true;
   });
-  stayed.catch(() => undefined);
+  result.catch(() => undefined);
   while (!over) {
     await bench.quiet();
     await setImmediate();
   }
-  return stayed;
+  return result;
 }
 
 describe('waitForEvents', () => {
@@ -47,7 +47,7 @@ describe('waitForEvents', () => {
       ({ path }) => path.startsWith('deployments/') && looks() > first + 3,
       () => bench.provider.deploy(commitOf('one'), 'success'),
     );
-    const { run, problem } = await stay({ seconds: 600, lookEveryMs: 0 });
+    const { run, problem } = await wait({ seconds: 600, providerPollMs: 0 });
     expect(problem).toBeUndefined();
     expect(run).toMatchObject({ phase: 'done', outcome: 'complete', round: 2 });
     expect(bench.provider.writes.length).toBe(before + 1);
@@ -57,14 +57,14 @@ describe('waitForEvents', () => {
 
   it('skips the line with EXTERNAL_FAILED if the event fails, and keeps applied changes (R1.49)', async () => {
     bench.provider.deploy(commitOf('one'), 'failure');
-    const { run } = await stay({ seconds: 600, lookEveryMs: 0 });
+    const { run } = await wait({ seconds: 600, providerPollMs: 0 });
     expect(run.outcome).toBe('failed');
     expect((await bench.report(run.id)).lines).toMatchObject([{ status: 'unchanged' }, { status: 'skipped', problem: { code: 'EXTERNAL_FAILED' } }]);
     expect(bench.provider.names()).toEqual(['x=1']);
   });
 
   it('times out with WAIT_TIMEOUT, leaving the run able to resume (R1.49)', async () => {
-    const { run, problem } = await stay({ seconds: 0, lookEveryMs: 0 });
+    const { run, problem } = await wait({ seconds: 0, providerPollMs: 0 });
     expect(problem).toMatchObject({ code: 'WAIT_TIMEOUT', message: expect.stringContaining('line b') });
     expect(run.phase).toBe('waiting');
     expect(bench.provider.names()).toEqual(['x=1']);
@@ -75,7 +75,7 @@ describe('waitForEvents', () => {
 
   it('does not poll the provider if webhooks deliver events', async () => {
     const calls = bench.provider.calls.length;
-    const { problem } = await stay({ seconds: 0 });
+    const { problem } = await wait({ seconds: 0 });
     expect(problem?.code).toBe('WAIT_TIMEOUT');
     expect(bench.provider.calls.length).toBe(calls);
   });
@@ -83,7 +83,7 @@ describe('waitForEvents', () => {
   it('stops on Ctrl-C and explains how to continue', async () => {
     const controller = new AbortController();
     controller.abort();
-    await expect(stay({ seconds: 600, lookEveryMs: 0 }, controller.signal)).rejects.toThrow(Interrupted);
+    await expect(wait({ seconds: 600, providerPollMs: 0 }, controller.signal)).rejects.toThrow(Interrupted);
     expect((await bench.run(waiting.id)).phase).toBe('waiting');
   });
 });

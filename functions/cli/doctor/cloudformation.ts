@@ -1,4 +1,4 @@
-import { type Finding, fine, noted, wrong } from './finding.ts';
+import { type Finding, failure, passed, warning } from './finding.ts';
 import type { StackDescription } from './probes.ts';
 
 /** The CloudFormation outputs that the CLI reads. */
@@ -26,7 +26,7 @@ export const neededOutputs = [
 ] as const;
 
 /** The CLI's version and, if they are built, the hash of its Lambda bundles. */
-export interface OwnVersion {
+export interface CliVersion {
   readonly version: string;
   readonly code?: string | undefined;
 }
@@ -34,10 +34,10 @@ export interface OwnVersion {
 const deploy = 'Deploy this version: `npx cdk deploy`.';
 
 /** Checks the CloudFormation stack's status, outputs, version and allow-list. */
-export function stackFindings(name: string, stack: StackDescription | undefined, own: OwnVersion): Finding[] {
+export function stackFindings(name: string, stack: StackDescription | undefined, own: CliVersion): Finding[] {
   if (!stack)
     return [
-      wrong(
+      failure(
         'stack',
         `CloudFormation stack ${name} was not found in this account and region`,
         'Check AWS_PROFILE and AWS_REGION, or deploy it: docs/guides/deploy.md.',
@@ -48,21 +48,21 @@ export function stackFindings(name: string, stack: StackDescription | undefined,
     const remedy = stack.status.endsWith('_IN_PROGRESS')
       ? 'Wait for the CloudFormation operation to finish.'
       : 'Read its events in the CloudFormation console, then deploy again.';
-    return [wrong('stack', `${name} is ${stack.status}`, remedy)];
+    return [failure('stack', `${name} is ${stack.status}`, remedy)];
   }
   if (missing.length > 0)
-    return [wrong('stack', `${name} is missing the outputs ${missing.join(', ')}: it is not a Lockkeeper installation, or is an older version`, deploy)];
-  return [fine('stack', `${name} is ${stack.status}`), versionFinding(stack.outputs, own), listFinding(stack.parameters['Repositories'] ?? '')];
+    return [failure('stack', `${name} is missing the outputs ${missing.join(', ')}: it is not a Lockkeeper installation, or is an older version`, deploy)];
+  return [passed('stack', `${name} is ${stack.status}`), versionFinding(stack.outputs, own), listFinding(stack.parameters['Repositories'] ?? '')];
 }
 
-function versionFinding(outputs: Readonly<Record<string, string>>, own: OwnVersion): Finding {
+function versionFinding(outputs: Readonly<Record<string, string>>, own: CliVersion): Finding {
   const [deployed, code] = [String(outputs['Version']), outputs['CodeHash']];
   if (deployed !== own.version) {
-    return wrong('version', `the installation is version ${deployed}, but this CLI is ${own.version}`, `${deploy} Or use CLI version ${deployed}.`);
+    return failure('version', `the installation is version ${deployed}, but this CLI is ${own.version}`, `${deploy} Or use CLI version ${deployed}.`);
   }
-  if (own.code === undefined) return noted('version', `${deployed}, code ${code}; no local build to compare with`, 'Run `npm run build` first.');
-  if (code === own.code) return fine('version', `${deployed}, code ${code}, matching the local build`);
-  return noted(
+  if (own.code === undefined) return warning('version', `${deployed}, code ${code}; no local build to compare with`, 'Run `npm run build` first.');
+  if (code === own.code) return passed('version', `${deployed}, code ${code}, matching the local build`);
+  return warning(
     'version',
     `${deployed}, but the deployed code is ${code} and the local build is ${own.code}`,
     `${deploy} Ignore this if you deployed from another checkout.`,
@@ -71,9 +71,9 @@ function versionFinding(outputs: Readonly<Record<string, string>>, own: OwnVersi
 
 /** With an empty allow-list, an installation looks healthy but refuses every repository. */
 function listFinding(list: string): Finding {
-  if (entriesOf(list).length > 0) return fine('Repositories', list);
+  if (entriesOf(list).length > 0) return passed('Repositories', list);
   const remedy = "Deploy with the list: `npx cdk deploy --parameters 'Repositories=acme/storefront'`.";
-  return wrong('Repositories', 'the allow-list is empty: every webhook is refused with 403', remedy);
+  return failure('Repositories', 'the allow-list is empty: every webhook is refused with 403', remedy);
 }
 
 /** Entries of the allow-list, trimmed. */

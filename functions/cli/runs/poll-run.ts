@@ -14,10 +14,10 @@ import { readRun, readRunLines } from '../../../shared/store/runs/run-store.ts';
 import type { Progress } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { Interrupted, throwIfInterrupted } from '../model/interrupted.ts';
-import type { LastingSession, Session, Store } from '../model/session.ts';
-import { isAnswered } from './decided-runs.ts';
+import type { RecoverableSession, Session, Store } from '../model/session.ts';
+import { hasDecision } from './decided-runs.ts';
 
-export interface Patience {
+export interface PollOptions {
   readonly progress: Progress;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
@@ -27,27 +27,27 @@ export interface Patience {
   readonly leaseSeconds?: number;
 }
 
-export const defaultWait = 600;
+export const defaultWaitSeconds = 600;
 
-export const boundOf = ({ wait, waitTimeout }: Pick<Invocation, 'wait' | 'waitTimeout'>): Pick<Patience, 'leaseSeconds'> =>
-  wait ? { leaseSeconds: waitTimeout ?? defaultWait } : {};
+export const leaseTimeout = ({ wait, waitTimeout }: Pick<Invocation, 'wait' | 'waitTimeout'>): Pick<PollOptions, 'leaseSeconds'> =>
+  wait ? { leaseSeconds: waitTimeout ?? defaultWaitSeconds } : {};
 
-const lookEveryMs = 100;
+const defaultPollMs = 100;
 const countEveryMs = 1_000;
 const wakeEveryMs = 1_000;
 
-export const rests = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting' || phase === 'awaiting';
+export const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting' || phase === 'awaiting';
 
 const isBeingSuperseded = ({ phase, stopping }: Run): boolean => phase === 'awaiting' && stopping?.cause === 'superseded';
 
 /** An awaiting run counts as paused only once its approval request is stored and any decision just made has been processed. */
-async function isAtRest(store: Store, run: Run, answered: number | undefined): Promise<boolean> {
+async function canStopPolling(store: Store, run: Run, decidedRequest: number | undefined): Promise<boolean> {
   // The run has not processed its cancellation yet.
   if (isCancelled(run) && run.phase !== 'done') return false;
   if (isBeingSuperseded(run)) return false;
-  if (run.phase !== 'awaiting' || !run.question) return rests(run);
+  if (run.phase !== 'awaiting' || !run.question) return isPausedOrDone(run);
   const { digest, q } = run.question;
-  if (q === answered) return staysAnswered(store, run);
+  if (q === decidedRequest) return remainsAwaiting(store, run);
   return (await readApprovalRequest(store.table, digest, run.id, q)) !== undefined;
 }
 
@@ -57,11 +57,11 @@ async function isAtRest(store: Store, run: Run, answered: number | undefined): P
  * @param decidedRequest the number of the approval request that was just decided.
  * @throws Interrupted; LockkeeperError NOT_FOUND, WAIT_TIMEOUT
  */
-export async function untilRest(
-  sessions: LastingSession,
+export async function pollRun(
+  sessions: RecoverableSession,
   id: string,
-  { progress, signal, everyMs = lookEveryMs, leaseSeconds }: Patience,
-  answered?: number,
+  { progress, signal, everyMs = defaultPollMs, leaseSeconds }: PollOptions,
+  decidedRequest?: number,
 ): Promise<Run> {
   const began = Date.now();
   let [counted, woken] = [0, 0];
@@ -73,10 +73,10 @@ export async function untilRest(
       const session = sessions.current();
       const run = await readRun(session.store.table, id);
       if (!run) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} no longer exists.` });
-      if (await isAtRest(session.store, run, answered)) return run;
+      if (await canStopPolling(session.store, run, decidedRequest)) return run;
       if (leaseSeconds !== undefined && run.waitsUntil !== undefined && run.phase === 'preparing' && Date.now() - began > leaseSeconds * 1000)
-        throw leaseTaken(run, leaseSeconds);
-      if (Date.now() - woken > wakeEveryMs && isLeft(session, run)) {
+        throw leaseTimeoutError(run, leaseSeconds);
+      if (Date.now() - woken > wakeEveryMs && isAbandoned(session, run)) {
         woken = Date.now();
         await queueStep(session.store, run);
       }
@@ -86,7 +86,7 @@ export async function untilRest(
         countedPhase = `${run.round} ${run.phase}`;
       }
       const waits = plain(lockWaits(lines).join(' '));
-      if (waits === '') progress.show(stepOf(run), doneText(run, lines));
+      if (waits === '') progress.show(phaseLabel(run), progressDetail(run, lines));
       else progress.show(waits);
     } catch (error) {
       if (error instanceof LockkeeperError && (error.code === 'NOT_FOUND' || error.code === 'WAIT_TIMEOUT')) throw error;
@@ -97,40 +97,40 @@ export async function untilRest(
 }
 
 /** Whether the run has processed a withdrawal, or is approved but blocked by a freeze. Reads the freeze again, because the run's copy may be out of date. */
-async function staysAnswered(store: Store, run: Run): Promise<boolean> {
+async function remainsAwaiting(store: Store, run: Run): Promise<boolean> {
   const { q, expiresAt } = approvalRequestOf(run);
   if (expiresAt <= store.clock.now()) return false;
   const approvals = run.approvals?.q === q ? run.approvals : undefined;
-  if (!(await isAnswered(store, run))) return approvals === undefined || approvals.by.length === 0;
-  const isHeard = approvals !== undefined && approvals.by.length >= approvals.required;
-  return isHeard && run.frozen?.q === q && (await findActiveFreeze(store, run)) !== undefined;
+  if (!(await hasDecision(store, run))) return approvals === undefined || approvals.by.length === 0;
+  const isApproved = approvals !== undefined && approvals.by.length >= approvals.required;
+  return isApproved && run.frozen?.q === q && (await findActiveFreeze(store, run)) !== undefined;
 }
 
-function leaseTaken({ id }: Run, seconds: number): LockkeeperError {
+function leaseTimeoutError({ id }: Run, seconds: number): LockkeeperError {
   const message = `Timed out after ${seconds} s: run ${id.slice(0, 12)} is still waiting for another run to release the lease.`;
   return new LockkeeperError({ code: 'WAIT_TIMEOUT', message, hint: `The run stays queued. Check on it with \`lockkeeper log ${id.slice(0, 12)}\`.` });
 }
 
 /** Like `pollRun`, for the command's own run: an interruption reports the run's id. */
-export async function restOf(sessions: LastingSession, id: string, patience: Patience, answered?: number): Promise<Run> {
-  return untilRest(sessions, id, patience, answered).catch((error: unknown) => {
+export async function followRun(sessions: RecoverableSession, id: string, polling: PollOptions, decidedRequest?: number): Promise<Run> {
+  return pollRun(sessions, id, polling, decidedRequest).catch((error: unknown) => {
     throw error instanceof Interrupted ? new Interrupted(id) : error;
   });
 }
 
 /** Waits for those of the runs that were superseded. Each ends in a step of its own, which would not run after the command has exited. */
-export async function finishSuperseded(sessions: LastingSession, ids: readonly string[], patience: Patience): Promise<void> {
+export async function finishSuperseded(sessions: RecoverableSession, ids: readonly string[], polling: PollOptions): Promise<void> {
   for (const id of ids) {
     const run = await readRun(sessions.current().store.table, id);
-    if (run && isBeingSuperseded(run)) await untilRest(sessions, id, patience);
+    if (run && isBeingSuperseded(run)) await pollRun(sessions, id, polling);
   }
 }
 
 /** Whether an earlier process started the run and no step holds a live claim on it. */
-const isLeft = (session: Session, run: Run): boolean =>
+const isAbandoned = (session: Session, run: Run): boolean =>
   session.holds && Date.parse(run.startedAt) < session.since && (run.step?.until ?? 0) < session.store.clock.now();
 
-const steps: Partial<Record<Run['phase'], string>> = {
+const phaseLabels: Partial<Record<Run['phase'], string>> = {
   preparing: 'Preparing',
   planning: 'Planning',
   awaiting: 'Waiting for approval',
@@ -139,20 +139,20 @@ const steps: Partial<Record<Run['phase'], string>> = {
   'rolling-back': 'Rolling back',
 };
 
-const stepOf = (run: Run): string => (run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (steps[run.phase] ?? 'Finishing'));
+const phaseLabel = (run: Run): string => (run.phase === 'applying' && isRemoval(run.kind) ? 'Removing' : (phaseLabels[run.phase] ?? 'Finishing'));
 
 async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
   return (await readRunLines(store.table, run.id)).filter((line) => isPlanLine(line) && line.round === run.round && line.phase === run.phase);
 }
 
-function doneText(run: Run, lines: readonly RunLine[]): string {
+function progressDetail(run: Run, lines: readonly RunLine[]): string {
   const done = lines.filter((line) => line.result !== undefined).length;
   return lines.length === 0 ? `run ${run.id.slice(0, 8)}` : `${done} of ${count(lines.length, 'line')}, run ${run.id.slice(0, 8)}`;
 }
 
 /** Lists the runs that are neither paused nor finished, oldest first. */
-export async function openRuns(store: Store): Promise<Run[]> {
+export async function listActiveRuns(store: Store): Promise<Run[]> {
   const listed = await store.table.list({ index: 'due', partition: 'open' });
   const runs = await Promise.all(listed.map((item) => readRun(store.table, parseRun(item).id)));
-  return runs.filter((run) => run !== undefined && !rests(run)) as Run[];
+  return runs.filter((run) => run !== undefined && !isPausedOrDone(run)) as Run[];
 }

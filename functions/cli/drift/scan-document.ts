@@ -7,17 +7,17 @@ import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { scanDocument } from '../../../shared/reporting/drift/scan-document.ts';
 import type { Findings } from '../../../shared/store/scans/findings.ts';
 import type { ScanOutcome } from '../backends/backend.ts';
-import { only } from './filter-records.ts';
-import type { ReadAsked } from './read-request.ts';
+import { filterRecords } from './filter-records.ts';
+import type { ReadRequest } from './read-request.ts';
 
 /** Builds the drift document of a finished scan. @throws LockkeeperError if the scan read nothing. */
-export function documentOfScan({ run, findings }: ScanOutcome, asked: ReadAsked, version: string): ReadDocument {
+export function documentOfScan({ run, findings }: ScanOutcome, request: ReadRequest, version: string): ReadDocument {
   const problem = findings?.problem ?? (findings ? undefined : run.problem);
   if (problem) throw new LockkeeperError(problem);
   if (!findings)
     throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${run.id.slice(0, 12)} is ${run.outcome ?? run.phase} and has no scan results.` });
   const document = withNotes(scanDocument(findings, version), run, findings);
-  const records = only(document.records, asked, { member: findings.plan, observedAt: findings.endedAt });
+  const records = filterRecords(document.records, request, { member: findings.plan, observedAt: findings.endedAt });
   // If every read failed, as with an expired credential, fail instead of appearing to report no drift.
   const failed = findings.lines.find((line) => line.failed)?.failed?.problem;
   if (failed && records.every(({ unobserved }) => unobserved?.reason === 'read-failed')) throw new LockkeeperError(failed);
@@ -26,8 +26,10 @@ export function documentOfScan({ run, findings }: ScanOutcome, asked: ReadAsked,
 
 /** Adds notes about policy settings that had no effect. */
 function withNotes(document: ReadDocument, { warnings = [] }: Run, { unmatched = [] }: Pick<Findings, 'unmatched'>): ReadDocument {
-  const told = warnings.filter(({ code }) => code === 'POLICY_DOUBTFUL').map(({ message }) => message);
-  const idle = unmatched.map((name) => `${policyPath}: the \`drift.ignore\` entry ${quoted(name)} matches no resource key or name, so it has no effect.`);
-  const notes = [...told, ...idle];
+  const policyNotes = warnings.filter(({ code }) => code === 'POLICY_DOUBTFUL').map(({ message }) => message);
+  const unmatchedNotes = unmatched.map(
+    (name) => `${policyPath}: the \`drift.ignore\` entry ${quoted(name)} matches no resource key or name, so it has no effect.`,
+  );
+  const notes = [...policyNotes, ...unmatchedNotes];
   return notes.length === 0 ? document : { ...document, ...{ notes } };
 }

@@ -4,11 +4,11 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { GithubApp } from '../../../shared/platform/github/app.ts';
 import { appEvents, appPermissions } from '../../../shared/platform/github/app-permissions.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
-import { examine } from './examine.ts';
+import { neededOutputs } from './cloudformation.ts';
 import type { Finding } from './finding.ts';
 import type { Probes } from './probes.ts';
-import { reportOfFindings } from './report.ts';
-import { neededOutputs } from './stack.ts';
+import { doctorResult } from './report.ts';
+import { runChecks } from './run-checks.ts';
 
 const version = '0.1.0';
 const code = '00112233445566aa';
@@ -66,7 +66,7 @@ const githubOf =
   });
 
 /** Probes of a healthy installation, with overrides. */
-const installed = (instead: Partial<Probes> = {}): Probes => ({
+const installed = (overrides: Partial<Probes> = {}): Probes => ({
   stack: async () => ({ status: 'UPDATE_COMPLETE', outputs, parameters }),
   scheduleState: async () => 'ENABLED',
   secret: async (id) =>
@@ -79,10 +79,10 @@ const installed = (instead: Partial<Probes> = {}): Probes => ({
   projects: async (names) => names,
   secretNames: async () => ['lockkeeper/github-app', 'lockkeeper/preview/NEON_API_KEY', 'lockkeeper/preview/VERCEL_TOKEN'],
   iamDetails: async () => [],
-  knock: async (url) => refusalAt(url),
+  ping: async (url) => refusalAt(url),
   app: githubOf(),
   slackTeam: async () => 'T0000ACME',
-  ...instead,
+  ...overrides,
 });
 
 const stranger = { ...installation, account: { login: 'beta' } };
@@ -103,16 +103,16 @@ const withStack = (changed: Partial<Record<string, string>>, status = 'CREATE_CO
   }),
 });
 
-const look = (probes: Probes): Promise<Finding[]> =>
-  examine(probes, { stack: 'Lockkeeper', version, code, now }, (text) => text.replaceAll('hunter2', '[REDACTED]'));
+const check = (probes: Probes): Promise<Finding[]> =>
+  runChecks(probes, { stack: 'Lockkeeper', version, code, now }, (text) => text.replaceAll('hunter2', '[REDACTED]'));
 const notes = async (probes: Probes): Promise<string[]> =>
-  (await look(probes)).flatMap(({ check, ok, says, remedy }) => (ok && remedy !== undefined ? [`${check}: ${says}`] : []));
+  (await check(probes)).flatMap(({ check, ok, says, remedy }) => (ok && remedy !== undefined ? [`${check}: ${says}`] : []));
 const withList = (list: string): Partial<Probes> => ({ stack: async () => ({ status: 'CREATE_COMPLETE', outputs, parameters: { Repositories: list } }) });
-const missing = async (probes: Probes): Promise<string[]> => (await look(probes)).filter(({ ok }) => !ok).map(({ check, says }) => `${check}: ${says}`);
+const missing = async (probes: Probes): Promise<string[]> => (await check(probes)).filter(({ ok }) => !ok).map(({ check, says }) => `${check}: ${says}`);
 
 describe('lockkeeper doctor', () => {
   it('runs and passes every check on a healthy installation', async () => {
-    const findings = await look(installed());
+    const findings = await check(installed());
     expect(findings.filter(({ ok }) => !ok)).toEqual([]);
     expect(findings.map(({ check }) => check)).toEqual([
       'stack',
@@ -148,12 +148,12 @@ describe('lockkeeper doctor', () => {
   });
 
   it('checks Slack only if its secret is set', async () => {
-    const bare = await look(installed(withSecret('lockkeeper/slack', undefined)));
+    const bare = await check(installed(withSecret('lockkeeper/slack', undefined)));
     expect(bare.filter(({ check }) => check.startsWith('Slack'))).toMatchObject([{ ok: true, says: expect.stringContaining('not set up') }]);
     expect(await missing(installed(withSecret('lockkeeper/slack', 'xoxb-alone')))).toEqual(['Slack: the value of lockkeeper/slack cannot be used']);
     const refused = new LockkeeperError({ code: 'PROVIDER_AUTH', message: 'slack: auth.test was refused: token_revoked.' });
     expect(await missing(installed({ slackTeam: async () => Promise.reject(refused) }))).toEqual(['Slack: slack: auth.test was refused: token_revoked.']);
-    const unseen: Partial<Probes> = { knock: async (url) => (url === slackUrl ? 404 : refusalAt(url)) };
+    const unseen: Partial<Probes> = { ping: async (url) => (url === slackUrl ? 404 : refusalAt(url)) };
     expect(await missing(installed(unseen))).toEqual([`Slack interactions: ${slackUrl} returned 404 for an unsigned request; expected 401`]);
   });
 
@@ -166,7 +166,7 @@ describe('lockkeeper doctor', () => {
       [githubOf({ installations }), 'accept the new permissions'],
     ] as const) {
       expect(await missing(installed({ app }))).toEqual([]);
-      expect((await look(installed({ app }))).find(({ check }) => check === 'GitHub App merge queues')?.remedy).toContain(remedy);
+      expect((await check(installed({ app }))).find(({ check }) => check === 'GitHub App merge queues')?.remedy).toContain(remedy);
     }
   });
 
@@ -178,7 +178,9 @@ describe('lockkeeper doctor', () => {
   });
 
   it('stops if the CloudFormation stack is missing or incomplete', async () => {
-    expect(await missing(installed({ stack: async () => undefined }))).toEqual(['stack: CloudFormation stack Lockkeeper was not found in this account and region']);
+    expect(await missing(installed({ stack: async () => undefined }))).toEqual([
+      'stack: CloudFormation stack Lockkeeper was not found in this account and region',
+    ]);
     expect(await missing(installed(withStack({}, 'UPDATE_ROLLBACK_FAILED')))).toEqual(['stack: Lockkeeper is UPDATE_ROLLBACK_FAILED']);
     const [foreign] = await missing(installed(withStack({ TableName: undefined, ScheduleName: undefined })));
     expect(foreign).toContain('Lockkeeper is missing the outputs TableName, ScheduleName');
@@ -204,13 +206,9 @@ describe('lockkeeper doctor', () => {
       'tool projects: missing from CodeBuild: the ToolApplyProjectName',
     ],
     ['a stack without the CLI API', withStack({ CliApiUrl: undefined }), 'CLI API: the installation has no API'],
-    ['a missing CLI route', { knock: async (url) => (url.endsWith('/decide') ? 404 : refusalAt(url)) }, '404 for an unsigned request; expected 403'],
-    [
-      'a webhook that answers 200',
-      { knock: async (url) => (url === webhookUrl ? 200 : refusalAt(url)) },
-      'returned 200 for an unsigned request; expected 401',
-    ],
-    ['a webhook that cannot read its secret', { knock: async (url) => (url === webhookUrl ? 503 : refusalAt(url)) }, 'returned 503 for an unsigned request'],
+    ['a missing CLI route', { ping: async (url) => (url.endsWith('/decide') ? 404 : refusalAt(url)) }, '404 for an unsigned request; expected 403'],
+    ['a webhook that answers 200', { ping: async (url) => (url === webhookUrl ? 200 : refusalAt(url)) }, 'returned 200 for an unsigned request; expected 401'],
+    ['a webhook that cannot read its secret', { ping: async (url) => (url === webhookUrl ? 503 : refusalAt(url)) }, 'returned 503 for an unsigned request'],
     ['an App whose key GitHub rejects', { app: githubOf({ describe: () => refused() }) }, 'GitHub rejected the App id or private key'],
     [
       'an App without a permission',
@@ -247,7 +245,11 @@ describe('lockkeeper doctor', () => {
     ],
     ['one dead letter', { depth: async (url: string) => ({ visible: url.includes('LinesDead') ? 1 : 0, inFlight: 0 }) }, 'lines queue: 1 dead letter'],
     ['an empty allow-list', withList(''), 'the allow-list is empty: every webhook is refused with 403'],
-    ['an owner on the list who has not installed the App', withList('acme/storefront, other/*'), 'the allow-list includes other, where the App is not installed'],
+    [
+      'an owner on the list who has not installed the App',
+      withList('acme/storefront, other/*'),
+      'the allow-list includes other, where the App is not installed',
+    ],
     [
       'an account without a single secret of a plan',
       { secretNames: async () => ['lockkeeper/github-app', 'lockkeeper/a/b/C'] },
@@ -255,14 +257,18 @@ describe('lockkeeper doctor', () => {
     ],
     ['a mapping that is disabled', disabled('the LinesQueueUrl'), 'lines queue: the event source mapping is disabled'],
     ['a mapping of dead letters that is disabled', disabled('the ControlDeadLetterQueueUrl'), 'dead letters of control: the event source mapping'],
-    ['a queue that nothing reads', { mappingState: async (url: string) => (url === 'the ControlQueueUrl' ? undefined : 'Enabled') }, 'has no event source mapping'],
+    [
+      'a queue that nothing reads',
+      { mappingState: async (url: string) => (url === 'the ControlQueueUrl' ? undefined : 'Enabled') },
+      'has no event source mapping',
+    ],
     ['a stack without a gate', withStack({ StateMachineArn: undefined, AlarmTopicArn: undefined }), 'is missing the outputs StateMachineArn, AlarmTopicArn'],
     ['a webhook secret that differs on GitHub', { app: githubOf({ deliveriesSince: async () => [delivery(401), delivery(202)] }) }, 'got 401'],
     ['a webhook that GitHub does not reach', { app: githubOf({ deliveriesSince: async () => [delivery(0)] }) }, 'got no response'],
     ['a schedule that was switched off', { scheduleState: async () => 'DISABLED' }, 'the schedule is disabled'],
     ['a schedule that is gone', { scheduleState: async () => undefined }, 'the schedule does not exist'],
-  ] satisfies [string, Partial<Probes>, string][])('fails only one check for %s', async (_, instead, says) => {
-    const found = await missing(installed(instead));
+  ] satisfies [string, Partial<Probes>, string][])('fails only one check for %s', async (_, overrides, says) => {
+    const found = await missing(installed(overrides));
     expect(found).toHaveLength(1);
     expect(found[0]).toContain(says);
   });
@@ -285,22 +291,22 @@ describe('lockkeeper doctor', () => {
       { app: githubOf({ installations: async () => [installation, stranger] }) },
       'installed by beta, whose webhooks get a 403',
     ],
-  ] satisfies [string, Partial<Probes>, string][])('warns about %s without failing', async (_, instead, says) => {
-    expect(await missing(installed(instead))).toEqual([]);
-    const found = await notes(installed(instead));
+  ] satisfies [string, Partial<Probes>, string][])('warns about %s without failing', async (_, overrides, says) => {
+    expect(await missing(installed(overrides))).toEqual([]);
+    const found = await notes(installed(overrides));
     expect(found).toHaveLength(1);
     expect(found[0]).toContain(says);
   });
 
   it('fetches one day of deliveries, and accepts ids and * in the allow-list', async () => {
-    const asked: number[] = [];
+    const request: number[] = [];
     const deliveriesSince = async (moment: number) => {
-      asked.push(moment);
+      request.push(moment);
       return [];
     };
     const probes = installed({ ...withList('*, 123456'), app: githubOf({ deliveriesSince, installations: async () => [stranger] }) });
     expect([await missing(probes), await notes(probes)]).toEqual([[], []]);
-    expect(asked).toEqual([now - 86_400_000, now - 86_400_000]);
+    expect(request).toEqual([now - 86_400_000, now - 86_400_000]);
   });
 
   it.each([
@@ -310,24 +316,24 @@ describe('lockkeeper doctor', () => {
     ['a key without its line ends', JSON.stringify({ appId: 1, privateKey: privateKey.replaceAll('\n', ' ') }), 'check its line breaks'],
     ['a key of another kind', JSON.stringify({ appId: 1, privateKey: ecKey }), 'is not an RSA key'],
   ])('does not call GitHub with an App secret that has %s', async (_, value, says) => {
-    let asked = false;
+    let request = false;
     const app = () => {
-      asked = true;
+      request = true;
       return githubOf()({ appId: 1, privateKey });
     };
     const found = await missing(installed({ ...withSecret('lockkeeper/github-app', value), app }));
     expect(found).toHaveLength(2);
     expect(found[0]).toContain(says);
     expect(found[1]).toContain('not checked');
-    expect(asked).toBe(false);
+    expect(request).toBe(false);
   });
 
   it('continues after a check throws, and masks its error', async () => {
     const deny = async () => {
       throw new Error('not authorized with hunter2');
     };
-    const findings = await look(
-      installed({ depth: deny, secret: deny, knock: deny, scheduleState: deny, subscriptions: deny, concurrency: deny, secretNames: deny, projects: deny }),
+    const findings = await check(
+      installed({ depth: deny, secret: deny, ping: deny, scheduleState: deny, subscriptions: deny, concurrency: deny, secretNames: deny, projects: deny }),
     );
     expect(findings.filter(({ ok }) => ok).map(({ check }) => check)).toEqual(['stack', 'version', 'Repositories', 'old IAM policies']);
     expect(findings.filter(({ ok }) => !ok)).toHaveLength(12);
@@ -336,10 +342,10 @@ describe('lockkeeper doctor', () => {
 
   it('never prints a secret value', async () => {
     const broken = Object.fromEntries(Object.keys(secrets).map((id) => [id, 'hunter3']));
-    const findings = await look(installed({ secret: async (id) => ({ found: true, value: String(broken[id]) }) }));
+    const findings = await check(installed({ secret: async (id) => ({ found: true, value: String(broken[id]) }) }));
     expect(findings.filter(({ ok }) => !ok)).toHaveLength(6);
     expect(JSON.stringify(findings)).not.toContain('hunter3');
-    expect(JSON.stringify(await look(installed()))).not.toMatch(/webhook-secret-value|BEGIN RSA|aaaa|bbbb/);
+    expect(JSON.stringify(await check(installed()))).not.toMatch(/webhook-secret-value|BEGIN RSA|aaaa|bbbb/);
   });
 });
 
@@ -347,22 +353,22 @@ describe('the report', () => {
   const screen = { paint: painter(false), colour: false, width: 100 };
 
   it('prints each check, with a remedy for failures', () => {
-    const answer = reportOfFindings('Lockkeeper', [
+    const result = doctorResult('Lockkeeper', [
       { check: 'stack', ok: true, says: 'there' },
       { check: 'schedule', ok: false, says: 'it is disabled', remedy: 'Enable it.' },
     ]);
-    expect(answer.text(screen)).toBe(
+    expect(result.text(screen)).toBe(
       'ok       stack     there\nmissing  schedule  it is disabled\n                   Enable it.\n1 of 2 checks failed for installation Lockkeeper.\n',
     );
-    expect(answer).toMatchObject({ exit: 1, problem: { code: 'STACK_INCOMPLETE' }, document: { stack: 'Lockkeeper', checks: [{ ok: true }, { ok: false }] } });
+    expect(result).toMatchObject({ exit: 1, problem: { code: 'STACK_INCOMPLETE' }, document: { stack: 'Lockkeeper', checks: [{ ok: true }, { ok: false }] } });
   });
 
   it('exits with 0 when all checks pass', () => {
-    const answer = reportOfFindings('Lockkeeper', [{ check: 'stack', ok: true, says: 'there' }]);
-    expect(answer.exit).toBe(0);
-    expect(answer.problem).toBeUndefined();
-    expect(answer.text(screen)).toContain('All checks passed.');
-    const noted = reportOfFindings('Lockkeeper', [{ check: 'alarms', ok: true, says: 'nobody is told', remedy: 'Subscribe.' }]);
+    const result = doctorResult('Lockkeeper', [{ check: 'stack', ok: true, says: 'there' }]);
+    expect(result.exit).toBe(0);
+    expect(result.problem).toBeUndefined();
+    expect(result.text(screen)).toContain('All checks passed.');
+    const noted = doctorResult('Lockkeeper', [{ check: 'alarms', ok: true, says: 'nobody is told', remedy: 'Subscribe.' }]);
     expect(noted.exit).toBe(0);
     expect(noted.text(screen)).toBe('note     alarms  nobody is told\n                 Subscribe.\nAll checks passed, with 1 note.\n');
   });

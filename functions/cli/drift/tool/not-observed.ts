@@ -2,18 +2,18 @@ import { driftRecord } from '../../../../shared/drift/format/drift-record.ts';
 import { nodeOf } from '../../../../shared/drift/format/placement.ts';
 import type { Engine, Read, UnobservedReason } from '../../../../shared/drift/format/record.ts';
 import { minimumVersions, versionFault } from '../../../../shared/iac/values/version.ts';
-import type { ToolFound, ToolRead } from './tool-read.ts';
+import type { ToolRead, ToolReadResult } from './tool-read.ts';
 
 /** Returns a single not-observed record, for the requested address or the whole line. */
-export function unread(asked: ToolRead, of: { readonly engine: Engine; readonly read: Read }, reason: UnobservedReason, detail: string): ToolFound {
-  const { member, resource: address = member, context } = asked;
+export function notObserved(request: ToolRead, of: { readonly engine: Engine; readonly read: Read }, reason: UnobservedReason, detail: string): ToolReadResult {
+  const { member, resource: address = member, context } = request;
   const place = address === member ? { node: null } : nodeOf({ member, address }, context.graph);
   const record = driftRecord({ member, ...of, address, ...place, observedAt: context.observedAt, status: 'not-observed', unobserved: { reason, detail } });
   return { ...of, records: [record], notes: [], unread: detail };
 }
 
 /** Explains why the installed version is unusable, if it is. */
-export function versionWords({ tool, version }: ToolRead['line'], found: string | undefined): string | undefined {
+export function versionProblem({ tool, version }: ToolRead['line'], found: string | undefined): string | undefined {
   switch (versionFault(tool, found, version)) {
     case undefined:
       return undefined;
@@ -27,7 +27,7 @@ export function versionWords({ tool, version }: ToolRead['line'], found: string 
 }
 
 /** Explains why the program could not start, if it did not. */
-export function missingWords(tool: string, end: string): string | undefined {
+export function launchProblem(tool: string, end: string): string | undefined {
   if (end === 'missing') return `${tool} is not installed, or not on the PATH: install it.`;
   return end === 'not-executable' ? `${tool} is on the PATH but is not executable. Check its permissions.` : undefined;
 }

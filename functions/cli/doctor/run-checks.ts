@@ -1,0 +1,85 @@
+import { problemOf } from '../../../shared/errors/error.ts';
+import { appFindings } from './app.ts';
+import { cliApiFinding } from './cli-api.ts';
+import { type CliVersion, stackFindings } from './cloudformation.ts';
+import { concurrencyFinding } from './concurrency.ts';
+import { type Finding, failure, passed, warning } from './finding.ts';
+import type { Probes } from './probes.ts';
+import { queueFindings } from './queues.ts';
+import { planSecretsFinding, prefixOf, type SecretFindings, secretFindings } from './secrets.ts';
+import { slackFindings } from './slack.ts';
+import { stackToolFindings } from './stack-tools.ts';
+import { tableWritersFinding } from './table-writers.ts';
+
+/**
+ * Checks an installation in setup order. Stops if the CloudFormation stack is unusable; other failures do not stop later checks. `mask`
+ * removes secrets from error messages.
+ */
+export async function runChecks(
+  probes: Probes,
+  { stack: name, now, ...own }: { readonly stack: string; readonly now: number } & CliVersion,
+  mask: (text: string) => string,
+): Promise<Finding[]> {
+  const attempt = tryWith(mask);
+  const stack = await probes.stack(name);
+  const found = stackFindings(name, stack, own);
+  if (!stack || found.some(({ check, ok }) => check === 'stack' && !ok)) return found;
+  const { outputs } = stack;
+  const webhookUrl = String(outputs['WebhookUrl']);
+  const prefix = prefixOf(String(outputs['WebhookSecretName']));
+  const list = stack.parameters['Repositories'] ?? '';
+  const secrets: SecretFindings = await secretFindings(probes, outputs).catch((error) => ({ findings: [checkFailed('secrets', error, mask)] }));
+  const { app } = secrets;
+  return [
+    ...found,
+    ...secrets.findings,
+    ...(await attempt('webhook', async () => [webhookFinding(await probes.ping(webhookUrl), webhookUrl)])),
+    ...(app ? await attempt('GitHub App', () => appFindings(probes.app(app), { webhookUrl, list, now })) : [appNotChecked]),
+    ...(await attempt('Slack', () => slackFindings(probes, { id: String(outputs['SlackSecretName']), url: String(outputs['SlackInteractionsUrl']) }))),
+    ...(await attempt('CLI API', async () => [await cliApiFinding(probes, outputs['CliApiUrl'])])),
+    await tableWritersFinding(probes, String(outputs['TableName'])),
+    ...(await attempt('secrets of plans', async () => [planSecretsFinding(await probes.secretNames(`${prefix}/`), prefix)])),
+    ...(await attempt('control queue', () => queueFindings(probes, 'control', outputs))),
+    ...(await attempt('lines queue', () => queueFindings(probes, 'lines', outputs))),
+    ...(await attempt('tool projects', () => stackToolFindings(probes, outputs))),
+    ...(await attempt('schedule', async () => [scheduleFinding(await probes.scheduleState(String(outputs['ScheduleName'])))])),
+    ...(await attempt('alarms', async () => [alarmFinding(await probes.subscriptions(String(outputs['AlarmTopicArn'])))])),
+    ...(await attempt('concurrency', async () => [concurrencyFinding(await probes.concurrency(), stack.parameters)])),
+  ];
+}
+
+const appNotChecked = failure('GitHub App', 'not checked, because the App’s secret is unusable', 'Set the secret, then run doctor again.');
+
+const tryWith =
+  (mask: (text: string) => string) =>
+  (check: string, run: () => Promise<Finding[]>): Promise<Finding[]> =>
+    run().catch((error) => [checkFailed(check, error, mask)]);
+
+function checkFailed(check: string, error: unknown, mask: (text: string) => string): Finding {
+  const reason = error instanceof Error ? error.message : problemOf(error).message;
+  return failure(check, `the check could not run: ${mask(reason)}`, 'Check your AWS permissions and network access.');
+}
+
+function webhookFinding(status: number, url: string): Finding {
+  if (status === 401) return passed('webhook', `${url} refuses an unsigned request with 401`);
+  const remedy =
+    status === 503
+      ? 'The function cannot read its secret. See the checks above, then its log.'
+      : 'Check the webhook function’s log. See docs/guides/runbook.md.';
+  return failure('webhook', `${url} returned ${status} for an unsigned request; expected 401`, remedy);
+}
+
+function alarmFinding(confirmed: number): Finding {
+  if (confirmed > 0) return passed('alarms', `${confirmed} confirmed ${confirmed === 1 ? 'subscription' : 'subscriptions'}`);
+  return warning('alarms', 'alarms notify no one: the SNS topic has no confirmed subscription', 'Subscribe to the alarm topic. See docs/guides/runbook.md.');
+}
+
+function scheduleFinding(state: string | undefined): Finding {
+  if (state === 'ENABLED') return passed('schedule', 'enabled');
+  if (state === undefined) return failure('schedule', 'the schedule does not exist', 'Deploy this version: `npx cdk deploy`.');
+  return failure(
+    'schedule',
+    `the schedule is ${state.toLowerCase()}`,
+    'Enable it in EventBridge Scheduler, or deploy again. Stalled runs are not resumed without it.',
+  );
+}
