@@ -1,5 +1,5 @@
 /** Descriptions of statuses, drift kinds and input states for the reference pages. */
-import { byStatus } from '../../functions/cli/output/exit-code.ts';
+import { exitCodeByStatus } from '../../functions/cli/output/exit-code.ts';
 import type { DriftKind } from '../../shared/model/ledger/drift.ts';
 import type { AppliedStatus, InputState, PlannedStatus, RunStatus } from '../../shared/model/run/report.ts';
 import { driftLabels, statusStyles } from '../../shared/render/text/labels.ts';
@@ -85,5 +85,5 @@ export const inputStates = (): string =>
 export const runStatuses = (): string =>
   table(
     ['Run status', 'Exit', 'Meaning'],
-    rows(runs, (name) => String(byStatus[name])),
+    rows(runs, (name) => String(exitCodeByStatus[name])),
   );

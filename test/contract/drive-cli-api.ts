@@ -1,5 +1,5 @@
 import { sendCommand } from '../../functions/cli/backends/remote/command.ts';
-import { stackOf } from '../../functions/cli/backends/remote/installation.ts';
+import { installationFromOutputs } from '../../functions/cli/backends/remote/installation.ts';
 import { openRequestOf } from '../../shared/store/approvals/find-request.ts';
 import { deliverPull, openPull, planOf, until } from '../e2e/harness/actions.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
@@ -13,7 +13,7 @@ export async function throughCliApi(harness: EmulatorHarness): Promise<void> {
   await deliverPull(harness, pull, 'opened');
   const run = await harness.runOf(pull.sha, ({ phase }) => phase === 'awaiting');
   const { q, digest } = await until('the approval request', () => openRequestOf(harness, run));
-  const stack = stackOf('Lockkeeper', harness.stack.outputs, await signedIn(harness, 'robin'));
+  const stack = installationFromOutputs('Lockkeeper', harness.stack.outputs, await signedIn(harness, 'robin'));
   await stack.api.decide({ action: 'approve', requestId: stack.store.ids.fresh(), run: run.id, q, digest });
   await stack.api.decide({ action: 'withdraw', run: run.id, q, digest });
   const { repository, plan, environment, branch, commit } = run;

@@ -6,7 +6,7 @@ import * as outputs from '../../functions/cli/backends/remote/outputs.ts';
 import { cloned } from '../../functions/cli/checkout/clone.fixture.ts';
 import { parseCommandLine } from '../../functions/cli/command-line.ts';
 import { execute } from '../../functions/cli/execute.ts';
-import type { Reporter, Surroundings } from '../../functions/cli/model/context.ts';
+import type { Context, Reporter } from '../../functions/cli/model/context.ts';
 import type { Invocation } from '../../functions/cli/model/input.ts';
 import { recordedTool } from '../support/tools/terraform/play.ts';
 import { deliverPull, linesOf, until } from './harness/actions.ts';
@@ -51,7 +51,7 @@ async function showFull(digest: string): Promise<unknown> {
   vi.spyOn(outputs, 'outputsOf').mockResolvedValueOnce(harness.stack.outputs as Record<string, string>);
   const { invocation } = parseCommandLine(['show', digest, '--full', '--stack', 'Lockkeeper'], '1') as { invocation: Invocation };
   const reporter: Reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
-  const answer = await execute('show', invocation, { reporter, cwd: clone.folder, environment: harness.stack.environment } as Surroundings);
+  const answer = await execute('show', invocation, { reporter, cwd: clone.folder, environment: harness.stack.environment } as Context);
   return answer.document['diffs'];
 }
 

@@ -1,6 +1,6 @@
 /** State shared by the steps of one scenario. */
 import { stringify } from 'yaml';
-import type { Answer } from '../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../functions/cli/model/result.ts';
 import type { EditName } from '../../infra/simulator/control/edits.ts';
 import type { Webhook } from '../../infra/simulator/github/webhook.ts';
 import { demo } from '../../infra/simulator/seed.ts';
@@ -23,7 +23,7 @@ export interface Pull {
 
 /** The direct result of a move. */
 export interface Outcome {
-  readonly answer?: Answer;
+  readonly answer?: CommandResult;
   /** Why a command stopped before there was a run. */
   readonly problem?: Problem;
   readonly exit?: number;

@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { awsProblem } from '../../../functions/cli/backends/remote/aws-problem.ts';
-import { sendCommand, startedRun } from '../../../functions/cli/backends/remote/command.ts';
-import { giveThrough, sendWithdrawal } from '../../../functions/cli/backends/remote/decisions.ts';
-import { type DeployedStack, sessionOf, stackOf } from '../../../functions/cli/backends/remote/installation.ts';
+import { explainAwsError } from '../../../functions/cli/backends/remote/aws-problem.ts';
+import { sendCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
+import { decideThroughApi, sendWithdrawal } from '../../../functions/cli/backends/remote/decisions.ts';
+import { type Installation, installationFromOutputs, remoteSession } from '../../../functions/cli/backends/remote/installation.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
-import { untilRest } from '../../../functions/cli/runs/await-run.ts';
-import { reportOfRun } from '../../../functions/cli/runs/run-report.ts';
+import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
+import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
 import { account, arn, region } from '../../../infra/local/template/place.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -102,17 +102,17 @@ describe('user access to AWS through --stack', () => {
     grants = documented.filter(({ action }) => action !== 's3:ListBucket');
     const refused = await showMissing();
     grants = documented;
-    expect(awsProblem(refused)).toMatchObject({ code: 'AWS_ACCESS' });
+    expect(explainAwsError(refused)).toMatchObject({ code: 'AWS_ACCESS' });
   });
 });
 
 const tableName = (): string => String(harness.stack.outputs['TableName']);
 
 /** Opens the installation as the CLI does, recording requests per caller. */
-async function stackFor(caller: (typeof people)[number]): Promise<DeployedStack> {
+async function stackFor(caller: (typeof people)[number]): Promise<Installation> {
   const endpoints = recorder.variablesOf(caller);
   const outputs = { ...harness.stack.outputs, CliApiUrl: `${endpoints['AWS_ENDPOINT_URL_EXECUTE_API']}/cli` };
-  return stackOf(stackName, outputs, { ...(await signedIn(harness, caller)), ...endpoints });
+  return installationFromOutputs(stackName, outputs, { ...(await signedIn(harness, caller)), ...endpoints });
 }
 
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
@@ -125,11 +125,11 @@ async function looks(): Promise<void> {
   const address = { repository: repository.id, plan: 'main', environment: 'preview', scope: `pr-${pull.number}` };
   const at = (scope: string) => ({ key: scopeKey({ ...address, scope }), path: scopePath({ ...address, scope }) });
   const place = { repository, folder: '/', plan: 'main', environment: 'preview', scope: address.scope, ...at(address.scope) };
-  const typed = { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName };
-  const view = { store, repository, run: run.id.slice(0, 12), typed };
-  await show(store, place, typed);
-  await latestReceipt(store, place, typed);
-  await latestReceipt(store, { ...place, ...at('nothing-here') }, typed).catch(() => undefined);
+  const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName };
+  const view = { store, repository, run: run.id.slice(0, 12), flags };
+  await show(store, place, flags);
+  await latestReceipt(store, place, flags);
+  await latestReceipt(store, { ...place, ...at('nothing-here') }, flags).catch(() => undefined);
   for (const look of [runs, log, receiptOfRun]) await look(view);
   showMissing = () => showPlan({ ...view, digest: 'f'.repeat(64) }).catch((error: unknown) => error);
   await showMissing();
@@ -142,8 +142,8 @@ async function asks(): Promise<void> {
   const { sha } = harness.sim.control.edit('github.push', { branch, files: { 'release.plan.yaml': planOf('') } });
   const asked = { owner: demo.owner, name: demo.repository, path: 'release.plan.yaml', environment: 'preview', branch, commit: sha, reconcile: false };
   const command = await sendCommand(stack, { ...asked, intent: 'plan' });
-  const id = await startedRun(store, command, patience);
-  await reportOfRun(store, await untilRest(sessionOf(stack), id, patience));
+  const id = await waitForRunId(store, command, patience);
+  await loadRunReport(store, await pollRun(remoteSession(stack), id, patience));
 }
 
 async function decides(): Promise<void> {
@@ -161,10 +161,10 @@ async function decides(): Promise<void> {
     repository: run.repository,
     digest: question.digest.slice(0, 12),
     other: question.digest,
-    typed: { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName },
+    flags: { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName },
   };
   for (const look of [showPlan, diffPlans]) await look(seen);
-  await giveThrough(stack)(store, run, question, { verdict: 'approve', person: { name: 'alex', through: 'aws' } });
+  await decideThroughApi(stack)(store, run, question, { verdict: 'approve', person: { name: 'alex', through: 'aws' } });
   await stack.api.decide({ action: 'wake', run: run.id, q: question.q, digest: question.digest });
   decidedRun = await sendWithdrawal(stack, run.repository.id, question.digest, 'robin');
 }

@@ -21,6 +21,6 @@ steps:
       ledger: { env-preview-feat: ["adopted env:preview:feat:THEIRS"], branch-by-hand: ["adopted branch:by-hand"] }
       drift: []
   - command: init
-    expect: { exit: 0, writes: 0, says: Nothing is there that release.plan.yaml could take over }
+    expect: { exit: 0, writes: 0, says: No resources to adopt }
   - close: true
     expect: { status: complete, vercel: { THEIRS@preview/feat: theirs }, neon: [by-hand] }

@@ -9,7 +9,7 @@ steps:
   - open: feat
     expect: { status: awaiting }
   - command: plan --pr 1 --stack lockkeeper
-    expect: { exit: 0, writes: 0, says: ["a person decides (preview)"] }
+    expect: { exit: 0, writes: 0, says: ["Changes to preview require approval"] }
   - held: 30
   - command: plan --pr 1 --stack lockkeeper
-    expect: { exit: 0, says: [is at work in this scope] }
+    expect: { exit: 0, says: [holds the lease of this scope] }

@@ -44,4 +44,4 @@ steps:
   - tick: 60
     expect: { findings: { env: { news: 1 } }, notices: [["env:preview:feat:MODE"]] }
   - command: runs
-    expect: { exit: 0, says: ["apply    complete", "Newest scans of drift:", "drift    complete", "preview/main"] }
+    expect: { exit: 0, says: ["apply    complete", "Latest drift scans:", "drift    complete", "preview/main"] }

@@ -32,5 +32,5 @@ steps:
   - command: drift --branch main --stack lockkeeper --text
     expect:
       exit: 0
-      says: ['values.OTHER  "two" → "by hand"', 'values.BOTH  … → "by hand"', "it has something pending, too", '!"four"', '!"three"']
+      says: ['values.OTHER  "two" → "by hand"', 'values.BOTH  … → "by hand"', "a change is also pending", '!"four"', '!"three"']
       writes: 0

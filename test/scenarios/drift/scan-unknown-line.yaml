@@ -33,6 +33,6 @@ steps:
     expect:
       {
         exit: 0,
-        says: ["1 in sync", "`drift.lines` for preview refers to `evn`", "names the resource `Vercel variable NOPE`", "!names the resource `env:preview"],
+        says: ["1 in sync", "`drift.lines` for preview refers to `evn`", "entry `Vercel variable NOPE`", "!entry `env:preview"],
         writes: 0,
       }

@@ -16,7 +16,7 @@ steps:
   - command: apply
     expect: { status: partial, says: [lockkeeper confirm invite] }
   - command: runs
-    expect: { says: ["Waits:", "invite: Invite the bot", "lockkeeper confirm invite"] }
+    expect: { says: ["Waiting:", "invite: Invite the bot", "lockkeeper confirm invite"] }
   - command: show
     expect: { says: ["invite: Invite the bot", "lockkeeper confirm invite"] }
   - command: confirm invite

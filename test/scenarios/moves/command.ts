@@ -6,35 +6,35 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Said } from '../../../events/line-command.ts';
-import type { Give } from '../../../functions/cli/backends/backend.ts';
-import { type Asked, doneCommand, sendCommand, startedRun } from '../../../functions/cli/backends/remote/command.ts';
-import { giveThrough, sendWithdrawal, untilHeard } from '../../../functions/cli/backends/remote/decisions.ts';
-import type { Asker } from '../../../functions/cli/backends/remote/identity.ts';
-import type { DeployedStack } from '../../../functions/cli/backends/remote/installation.ts';
+import type { RecordDecision } from '../../../functions/cli/backends/backend.ts';
+import { type CommandRequest, sendCommand, waitForCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
+import { decideThroughApi, sendWithdrawal, waitUntilEvaluated } from '../../../functions/cli/backends/remote/decisions.ts';
+import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
+import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
-import { absorbAnswer, absorbInto } from '../../../functions/cli/commands/absorb.ts';
-import { answered, answerOfVerdict } from '../../../functions/cli/commands/decide.ts';
-import { freezeAnswer, freezeSaid } from '../../../functions/cli/commands/freeze.ts';
+import { absorbInto, absorbResult } from '../../../functions/cli/commands/absorb.ts';
+import { decisionResult, recordOrFindDecision } from '../../../functions/cli/commands/decide.ts';
+import { freezeResult, parseFreezeChange } from '../../../functions/cli/commands/freeze.ts';
 import { initialize } from '../../../functions/cli/commands/init.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
-import { answerOfCancel } from '../../../functions/cli/commands/run-action.ts';
+import { cancelResult } from '../../../functions/cli/commands/run-action.ts';
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
-import { words } from '../../../functions/cli/commands/tool-output.ts';
+import { toolOutput } from '../../../functions/cli/commands/tool-output.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
 import type { View } from '../../../functions/cli/commands/view.ts';
-import { answerOfWithdrawal } from '../../../functions/cli/commands/withdraw.ts';
-import { type Invocation, ledgerOptions, type RunCommand, saidOf, worksFromLedger } from '../../../functions/cli/model/input.ts';
-import type { Answer } from '../../../functions/cli/model/result.ts';
+import { withdrawalResult } from '../../../functions/cli/commands/withdraw.ts';
+import { buildLineCommand, type Invocation, ledgerOptions, type RunCommand, worksFromLedger } from '../../../functions/cli/model/input.ts';
+import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
-import type { Typed } from '../../../functions/cli/output/next-command.ts';
+import type { HintFlags } from '../../../functions/cli/output/next-command.ts';
 import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
-import { runAnswer } from '../../../functions/cli/output/run-result.ts';
-import { rests } from '../../../functions/cli/runs/await-run.ts';
+import { runResult } from '../../../functions/cli/output/run-result.ts';
 import { planFacts } from '../../../functions/cli/runs/outcome.ts';
-import { reportOfRun } from '../../../functions/cli/runs/run-report.ts';
+import { isPausedOrDone } from '../../../functions/cli/runs/poll-run.ts';
+import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { withdrawDecisionByDigest } from '../../../shared/approvals/withdraw-decision.ts';
@@ -70,7 +70,7 @@ const stack = 'lockkeeper';
 const repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
 const aborted = AbortSignal.abort();
 /** The flags that whatever is printed to be typed gets: those of the stack, or none on a machine. */
-const typedOn = ({ scenario }: ScenarioFixture): Typed => ({
+const typedOn = ({ scenario }: ScenarioFixture): HintFlags => ({
   sim: false,
   local: false,
   stateDir: '.lockkeeper',
@@ -118,9 +118,9 @@ function invocationOf(fixture: ScenarioFixture, line: string): Invocation {
 }
 
 const storeOf = ({ house }: ScenarioFixture): Store => house.world();
-const stackOf = ({ house }: ScenarioFixture, step: Step): DeployedStack => stackAs(house.world(), principalOf(step.as ?? 'kim'));
+const stackOf = ({ house }: ScenarioFixture, step: Step): Installation => stackAs(house.world(), principalOf(step.as ?? 'kim'));
 
-async function perform(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
+async function perform(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const { command: name } = invocation;
   if (name === 'validate') return validated(fixture, invocation);
   if (name === 'init') return begun(fixture, invocation, step);
@@ -128,7 +128,7 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'plan' || name === 'apply' || name === 'destroy' || name === 'prune' || name === 'recover')
     return start(fixture, { ...invocation, command: name }, step);
   if (name === 'adopt' || name === 'accept' || name === 'reconcile' || name === 'recreate')
-    return start(fixture, { ...invocation, command: 'apply' }, step, saidOf(invocation, name));
+    return start(fixture, { ...invocation, command: 'apply' }, step, buildLineCommand(invocation, name));
   if (name === 'approve' || name === 'reject') return answer(fixture, { ...invocation, command: name }, step);
   if (name === 'withdraw') return withdrawn(fixture, invocation, step);
   if (name === 'cancel' || name === 'undo') return aboutRun(fixture, { ...invocation, command: name }, step);
@@ -139,17 +139,17 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'drift') return driftRead(fixture, invocation, whereabouts(fixture, invocation), await personOf(fixture, step, false), step);
   if (name === 'runs') return runs(viewOf(fixture, invocation));
   if (name === 'log') return log(viewOf(fixture, invocation));
-  if (name === 'words' || name === 'tool-output') return words(viewOf(fixture, invocation));
+  if (name === 'words' || name === 'tool-output') return toolOutput(viewOf(fixture, invocation));
   if (name === 'diff') return diffPlans(viewOf(fixture, invocation));
   if (name === 'show') return shown(fixture, invocation);
   if (name === 'receipt' && invocation.run !== undefined) return receiptOfRun(viewOf(fixture, invocation));
   throw new Error(`scenarios do not know the command ${name} yet: test/scenarios/moves/command.ts`);
 }
 
-const viewOf = (fixture: ScenarioFixture, invocation: Invocation): View => ({ ...invocation, store: storeOf(fixture), repository, typed: invocation });
+const viewOf = (fixture: ScenarioFixture, invocation: Invocation): View => ({ ...invocation, store: storeOf(fixture), repository, flags: invocation });
 
 /** A plan by its digest, else what is managed where somebody stands. */
-function shown(fixture: ScenarioFixture, invocation: Invocation): Promise<Answer> {
+function shown(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
   if (invocation.digest !== undefined) return showPlan(viewOf(fixture, invocation));
   const { environment, branch, commit, pullRequest } = whereabouts(fixture, invocation);
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
@@ -162,7 +162,7 @@ function shown(fixture: ScenarioFixture, invocation: Invocation): Promise<Answer
 }
 
 /** Judges the plan file and the policy as they lie in somebody's folder. */
-function validated({ plan, house }: ScenarioFixture, invocation: Invocation): Answer {
+function validated({ plan, house }: ScenarioFixture, invocation: Invocation): CommandResult {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   try {
     const [repository] = house.sim.state().github.repositories;
@@ -176,7 +176,7 @@ function validated({ plan, house }: ScenarioFixture, invocation: Invocation): An
 }
 
 /** Writes the plan file in somebody's folder: the next push has it. */
-async function begun(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
+async function begun(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   const path = join(folder, planPath);
   try {
@@ -191,13 +191,13 @@ async function begun(fixture: ScenarioFixture, invocation: Invocation, step: Ste
 }
 
 /** Writes what is live into the plan file in somebody's folder, which the next push has. */
-async function absorbed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
+async function absorbed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const planned = await start(fixture, { ...invocation, command: 'plan' }, step);
   const { line = '', plan } = invocation;
   const { body, absorbed: values, left } = absorbInto(Buffer.from(fixture.plan), plan, line, planned);
   fixture.plan = body.toString('utf8');
   fixture.printed.push(fixture.plan);
-  return absorbAnswer(invocation, { absorbed: values, left }, '');
+  return absorbResult(invocation, { absorbed: values, left }, '');
 }
 
 /** What `git` says of the folder in which somebody types, with the flags over it. */
@@ -214,7 +214,7 @@ function whereabouts(fixture: ScenarioFixture, { env, pr, branch, sha }: Invocat
   };
 }
 
-async function personOf(fixture: ScenarioFixture, step: Step, needed: boolean): Promise<Asker['person']> {
+async function personOf(fixture: ScenarioFixture, step: Step, needed: boolean): Promise<Caller['person']> {
   const principal = principalOf(step.as ?? 'kim');
   const name = loginForPrincipal(policyFrom(fetched(fixture)), principal);
   if (name === undefined && needed) throw unmappedPrincipalError(principal);
@@ -229,7 +229,7 @@ function fetched({ house }: ScenarioFixture): string | undefined {
 
 const recreated = ({ recreate }: Invocation) => (recreate ? { recreate: [...recreate] } : {});
 
-async function start(fixture: ScenarioFixture, invocation: Invocation & { command: RunCommand }, step: Step, said?: Said): Promise<Answer> {
+async function start(fixture: ScenarioFixture, invocation: Invocation & { command: RunCommand }, step: Step, said?: Said): Promise<CommandResult> {
   const { command: intent, reconcile, plan: path } = invocation;
   const where = whereabouts(fixture, invocation);
   const told = { ...ledgerOptions(invocation), ...recreated(invocation) };
@@ -239,11 +239,11 @@ async function start(fixture: ScenarioFixture, invocation: Invocation & { comman
 }
 
 /** Asks the stack, lets everything come to rest, and reads its answer. */
-async function asked(fixture: ScenarioFixture, question: Asked, step: Step, about?: 'cancel' | 'undo'): Promise<Answer> {
+async function asked(fixture: ScenarioFixture, question: CommandRequest, step: Step, about?: 'cancel' | 'undo'): Promise<CommandResult> {
   const id = await sendCommand(stackOf(fixture, step), question);
   if (step.unheard) return unheard;
   await drainQueues(fixture, step);
-  return answerOf(fixture, await startedRun(storeOf(fixture), id, patience), about);
+  return answerOf(fixture, await waitForRunId(storeOf(fixture), id, patience), about);
 }
 
 async function startHere(
@@ -252,7 +252,7 @@ async function startHere(
   where: ReturnType<typeof whereabouts>,
   step: Step,
   said?: Said,
-): Promise<Answer> {
+): Promise<CommandResult> {
   const { command: intent, reconcile, local } = invocation;
   const store = storeOf(fixture);
   const { stack: beside } = await loadPolicy(fixture.house.world(), repository);
@@ -286,48 +286,48 @@ async function startHere(
   return answerOf(fixture, id);
 }
 
-async function answerOf(fixture: ScenarioFixture, id: string, about?: 'cancel' | 'undo'): Promise<Answer> {
+async function answerOf(fixture: ScenarioFixture, id: string, about?: 'cancel' | 'undo'): Promise<CommandResult> {
   const run = await fixture.house.run(id);
-  if (!rests(run)) throw new Error(`run ${id} has not come to rest: it is ${run.phase}`);
-  const report = await reportOfRun(storeOf(fixture), run);
-  return about === 'cancel' ? answerOfCancel(report, typedOn(fixture)) : runAnswer(report, typedOn(fixture), await planFacts(storeOf(fixture), run));
+  if (!isPausedOrDone(run)) throw new Error(`run ${id} has not come to rest: it is ${run.phase}`);
+  const report = await loadRunReport(storeOf(fixture), run);
+  return about === 'cancel' ? cancelResult(report, typedOn(fixture)) : runResult(report, typedOn(fixture), await planFacts(storeOf(fixture), run));
 }
 
 /** What somebody typed, and nobody heard of yet. */
-const unheard: Answer = { exit: 0, document: {}, text: () => '' };
+const unheard: CommandResult = { exit: 0, document: {}, text: () => '' };
 
-const give: Give = async (store, run, question, given) => {
+const give: RecordDecision = async (store, run, question, given) => {
   const stands = await recordDecision(store, { ...question, run: run.id }, { ...given, at: new Date(store.clock.now()).toISOString() });
   await queueStep(store, run);
   return stands;
 };
 
-async function answer(fixture: ScenarioFixture, invocation: Invocation & { command: 'approve' | 'reject' }, step: Step): Promise<Answer> {
+async function answer(fixture: ScenarioFixture, invocation: Invocation & { command: 'approve' | 'reject' }, step: Step): Promise<CommandResult> {
   const here = fixture.scenario.host === 'machine';
   const person = here
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
     : ({ ...((await personOf(fixture, step, true)) as { name: string; principal: string }), through: 'aws' } as const);
   const given = { verdict: invocation.command, person };
   const note = (text: string) => void fixture.printed.push(text);
-  const { run, q, digest } = await answered(
+  const { run, q, digest } = await recordOrFindDecision(
     storeOf(fixture),
     repository.id,
     invocation.digest ?? '',
     given,
     note,
-    here ? give : giveThrough(stackOf(fixture, step)),
+    here ? give : decideThroughApi(stackOf(fixture, step)),
   );
   if (step.unheard) return unheard;
   await drainQueues(fixture, step);
   const rested = (await fixture.house.run(run.id)) satisfies Run;
   if (!here && rested.phase === 'awaiting' && rested.question?.q === q) {
-    await untilHeard(stackOf(fixture, step), { run: run.id, q, digest }, { person }, patience);
+    await waitUntilEvaluated(stackOf(fixture, step), { run: run.id, q, digest }, { person }, patience);
   }
-  return answerOfVerdict(invocation.command, await reportOfRun(storeOf(fixture), rested), typedOn(fixture));
+  return decisionResult(invocation.command, await loadRunReport(storeOf(fixture), rested), typedOn(fixture));
 }
 
 /** A stack judges who says it; on a machine it is whoever sits there. */
-async function confirmed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
+async function confirmed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const { line = '', plan: path } = invocation;
   const where = whereabouts(fixture, invocation);
   if (fixture.scenario.host !== 'machine') {
@@ -347,11 +347,11 @@ async function confirmed(fixture: ScenarioFixture, invocation: Invocation, step:
 }
 
 /** Says of an environment that it is frozen, or no longer: as `--stack` does, or as whoever sits at the machine. */
-async function frozen(fixture: ScenarioFixture, invocation: Invocation & { command: 'freeze' | 'unfreeze' }, step: Step): Promise<Answer> {
+async function frozen(fixture: ScenarioFixture, invocation: Invocation & { command: 'freeze' | 'unfreeze' }, step: Step): Promise<CommandResult> {
   const store = storeOf(fixture);
   const { command: intent, env: environment = '', plan: path } = invocation;
   const now = store.clock.now();
-  const said = freezeSaid(invocation, now);
+  const said = parseFreezeChange(invocation, now);
   const before = await readFreeze(store, repository.id, environment);
   if (fixture.scenario.host === 'machine') {
     const policy = await loadPolicy(fixture.house.world(), repository);
@@ -364,12 +364,12 @@ async function frozen(fixture: ScenarioFixture, invocation: Invocation & { comma
     const question = { intent, owner: demo.owner, name: demo.repository, path, environment, branch, commit, reconcile: false } as const;
     const id = await sendCommand(stackOf(fixture, step), said === 'thaw' ? question : { ...question, freeze: said });
     await drainQueues(fixture, step);
-    await doneCommand(store, id, patience);
+    await waitForCommand(store, id, patience);
   }
-  return freezeAnswer(environment, { current: await readFreeze(store, repository.id, environment), before }, typedOn(fixture));
+  return freezeResult(environment, { current: await readFreeze(store, repository.id, environment), before }, typedOn(fixture));
 }
 
-async function again(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<Answer> {
+async function again(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const found = await findRun(storeOf(fixture), repository.id, invocation.run ?? '');
   if (fixture.scenario.host === 'machine') {
     const id = await retryRun(storeOf(fixture), { ...found, options: { ...found.options, busy: 'fail' } });
@@ -383,7 +383,7 @@ async function again(fixture: ScenarioFixture, invocation: Invocation, step: Ste
 }
 
 /** A stack judges who stops or undoes a run; on a machine it is whoever sits there. */
-async function aboutRun(fixture: ScenarioFixture, invocation: Invocation & { command: 'cancel' | 'undo' }, step: Step): Promise<Answer> {
+async function aboutRun(fixture: ScenarioFixture, invocation: Invocation & { command: 'cancel' | 'undo' }, step: Step): Promise<CommandResult> {
   const { command: intent, restore } = invocation;
   const store = storeOf(fixture);
   const found = await findRun(store, repository.id, invocation.run ?? '');
@@ -399,7 +399,7 @@ async function aboutRun(fixture: ScenarioFixture, invocation: Invocation & { com
   return asked(fixture, { ...question, ...(restore && { restore }) }, step, intent);
 }
 
-async function withdrawn(fixture: ScenarioFixture, { digest = '' }: Invocation, step: Step): Promise<Answer> {
+async function withdrawn(fixture: ScenarioFixture, { digest = '' }: Invocation, step: Step): Promise<CommandResult> {
   const here = fixture.scenario.host === 'machine';
   const person = here
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
@@ -409,5 +409,5 @@ async function withdrawn(fixture: ScenarioFixture, { digest = '' }: Invocation, 
     : sendWithdrawal(stackOf(fixture, step), repository.id, digest, person.name));
   if (step.unheard) return unheard;
   await drainQueues(fixture, step);
-  return answerOfWithdrawal(await reportOfRun(storeOf(fixture), await fixture.house.run(run.id)), typedOn(fixture), person.name);
+  return withdrawalResult(await loadRunReport(storeOf(fixture), await fixture.house.run(run.id)), typedOn(fixture), person.name);
 }

@@ -2,15 +2,15 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { type Asked, sendCommand, startedRun } from '../../../functions/cli/backends/remote/command.ts';
-import type { Asker } from '../../../functions/cli/backends/remote/identity.ts';
+import { type CommandRequest, sendCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
+import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
 import { ingestCommand } from '../../../functions/cli/commands/drift-ingest.ts';
-import { documentOfScan } from '../../../functions/cli/drift/live.ts';
-import { type ReadAsked, readAsked } from '../../../functions/cli/drift/read-request.ts';
-import { driftAnswer } from '../../../functions/cli/drift/result.ts';
-import { documentOfLedger } from '../../../functions/cli/drift/state.ts';
+import { documentOfLedger } from '../../../functions/cli/drift/ledger-document.ts';
+import { parseReadRequest, type ReadRequest } from '../../../functions/cli/drift/read-request.ts';
+import { driftResult } from '../../../functions/cli/drift/result.ts';
+import { documentOfScan } from '../../../functions/cli/drift/scan-document.ts';
 import type { Invocation } from '../../../functions/cli/model/input.ts';
-import type { Answer } from '../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
 import { type Console, createConsole } from '../../../functions/cli/output/console.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
@@ -26,21 +26,21 @@ import { stackAs } from '../../support/ports/cli-api.ts';
 import { drainQueues, planPath, type ScenarioFixture } from '../fixture.ts';
 import type { Step } from '../scenario.ts';
 
-type Where = Pick<Asked, 'environment' | 'branch' | 'commit'> & { readonly pullRequest?: number };
+type Where = Pick<CommandRequest, 'environment' | 'branch' | 'commit'> & { readonly pullRequest?: number };
 
 const repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: AbortSignal.abort() };
 const version = '0.0.0';
 
 /** The records of what was asked for, as the command prints them. */
-export async function driftRead(fixture: ScenarioFixture, invocation: Invocation, where: Where, person: Asker['person'], step: Step): Promise<Answer> {
-  const asked = readAsked(invocation);
+export async function driftRead(fixture: ScenarioFixture, invocation: Invocation, where: Where, person: Caller['person'], step: Step): Promise<CommandResult> {
+  const asked = parseReadRequest(invocation);
   const document = await (asked.read === 'state' ? stateOf(fixture, where, asked) : liveOf(fixture, invocation, where, asked, person, step));
-  return driftAnswer({ document, read: asked.read }, invocation, { cwd: '/nowhere', ...consoleOf(fixture) });
+  return driftResult({ document, read: asked.read }, invocation, { cwd: '/nowhere', ...consoleOf(fixture) });
 }
 
 /** `lockkeeper drift ingest`; a file is one of test/recordings. */
-export function driftIngest(fixture: ScenarioFixture, invocation: Invocation): Promise<Answer> {
+export function driftIngest(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
   const inRecordings = (path: string): string => join(import.meta.dirname, '..', '..', 'recordings', path);
   const { ingest = '', beside } = invocation;
   const named = { ...invocation, ingest: inRecordings(ingest), ...(beside === undefined ? {} : { beside: inRecordings(beside) }) };
@@ -53,7 +53,7 @@ export function consoleOf(fixture: ScenarioFixture): { readonly reporter: Consol
   return { reporter: createConsole({ stdout: { write }, stderr: { write }, redactor, colour: false }), redactor };
 }
 
-function stateOf(fixture: ScenarioFixture, { environment, branch, pullRequest }: Where, asked: ReadAsked): Promise<ReadDocument> {
+function stateOf(fixture: ScenarioFixture, { environment, branch, pullRequest }: Where, asked: ReadRequest): Promise<ReadDocument> {
   const store: Store = fixture.house.world();
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const { plan } = readPlan(Buffer.from(fixture.plan), planPath, registry);
@@ -66,8 +66,8 @@ async function liveOf(
   fixture: ScenarioFixture,
   { plan: path }: Invocation,
   where: Where,
-  { line, ...asked }: ReadAsked,
-  person: Asker['person'],
+  { line, ...asked }: ReadRequest,
+  person: Caller['person'],
   step: Step,
 ): Promise<ReadDocument> {
   const store: Store = fixture.house.world();
@@ -89,5 +89,5 @@ async function liveOf(
   const about = { intent: 'drift', owner: demo.owner, name: demo.repository, path, reconcile: false, ...where } as const;
   const id = await sendCommand(stackAs(fixture.house.world(), person.principal), line === undefined ? about : { ...about, only: line });
   await drainQueues(fixture, step);
-  return documentOf(await startedRun(store, id, patience));
+  return documentOf(await waitForRunId(store, id, patience));
 }

@@ -13,14 +13,14 @@ steps:
   - command: apply --env production
     expect: { exit: 2, code: ENV_NOT_APPROVED, says: ["Waiting for approval", "!of 2"], writes: 0 }
   - command: runs
-    expect: { says: ["Waits for an answer", "lockkeeper approve", "!of 2"] }
+    expect: { says: ["Waiting for approval:", "lockkeeper approve", "!of 2"] }
   - command: approve $digest
     expect:
       exit: 2
       code: FROZEN
-      says: ["blocked by a freeze", "by kim", "is frozen until", "next command here", "Approved, but frozen", "!lockkeeper approve"]
+      says: ["blocked by a freeze", "by kim", "is frozen until", "next plan or apply in this folder", "Approved, but frozen", "!lockkeeper approve"]
       writes: 0
   - command: runs
-    expect: { says: ["Approved by", "waits for the end of the freeze", "lockkeeper unfreeze production", "!lockkeeper approve"] }
+    expect: { says: ["Approved by", "waiting for the freeze to end", "lockkeeper unfreeze production", "!lockkeeper approve"] }
   - command: unfreeze production
     expect: { exit: 0, status: complete }

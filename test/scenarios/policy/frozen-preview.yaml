@@ -13,6 +13,6 @@ steps:
     expect: { exit: 0, says: "preview is frozen until" }
   - command: unfreeze preview
     as: alex
-    expect: { exit: 0, says: "preview is not frozen" }
+    expect: { exit: 0, says: "preview is no longer frozen" }
   - rerun: check
     expect: { status: complete, neon: [feat] }

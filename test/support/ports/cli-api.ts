@@ -1,7 +1,7 @@
 /** The CLI's API client connected to the API function in memory. This file plays API Gateway, which names the caller. */
 
-import { type Post, stackApi } from '../../../functions/cli/backends/remote/api.ts';
-import type { DeployedStack } from '../../../functions/cli/backends/remote/installation.ts';
+import { createInstallationApi, type Post } from '../../../functions/cli/backends/remote/api.ts';
+import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
 import type { CliApiPorts } from '../../../functions/cli-api/ports.ts';
 import { handleRequest } from '../../../functions/cli-api/request.ts';
 
@@ -11,8 +11,8 @@ export const postAs =
     handleRequest(world, { routeKey: `POST /cli/${route}`, body, isBase64Encoded: false, requestContext: { authorizer: { iam: { userArn } } } });
 
 /** The stack as this principal's CLI sees it. Retries do not wait. */
-export const stackAs = (world: CliApiPorts, principal: string, post: Post = postAs(world, principal)): DeployedStack => ({
+export const stackAs = (world: CliApiPorts, principal: string, post: Post = postAs(world, principal)): Installation => ({
   name: 'lockkeeper',
   store: world,
-  api: stackApi(post, { sleep: async () => undefined }),
+  api: createInstallationApi(post, { sleep: async () => undefined }),
 });

@@ -126,6 +126,6 @@ test('a request that expires during a freeze reports the freeze as the cause', a
   expect(outcomeOf(report).title).toBe('Expired during a freeze, no changes made');
   expect(problemOfReport(report)).toMatchObject({
     code: 'EXPIRED',
-    message: expect.stringMatching(/^Plan \w{12} was approved, and ran out while it was kept: production is frozen/),
+    message: expect.stringMatching(/^Plan \w{12} was approved, but expired during a freeze: production is frozen/),
   });
 });

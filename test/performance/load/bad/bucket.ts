@@ -1,6 +1,6 @@
 /** Feeds corrupt receipts, reports and plans to each of their readers. */
 
-import type { ScopePlace } from '../../../../functions/cli/checkout/release.ts';
+import type { LocatedScope } from '../../../../functions/cli/checkout/release.ts';
 import { latestReceipt, receiptOfRun } from '../../../../functions/cli/commands/receipt.ts';
 import type { View } from '../../../../functions/cli/commands/view.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
@@ -20,7 +20,7 @@ const chain = [
   { id: 'b', things: { b: { from: 'a.id' } } },
 ];
 const address = { repository: repository.id, plan: 'main', environment: 'preview', scope: 'pr-7' };
-const place = { ...address, key: scopeKey(address), path: scopePath(address) } as unknown as ScopePlace;
+const place = { ...address, key: scopeKey(address), path: scopePath(address) } as unknown as LocatedScope;
 const at = { commit: 'two', pullRequest: 7, scope: 'pr-7', branch: 'feat-7' };
 
 /** A scope with two receipts, and an open approval request in production. */
@@ -43,7 +43,7 @@ async function scene(): Promise<Workbench> {
   return bench;
 }
 
-const typed: View['typed'] = { sim: false, stateDir: '.lockkeeper', local: false };
+const flags: View['flags'] = { sim: false, stateDir: '.lockkeeper', local: false };
 const screen = { paint: painter(false), colour: false, width: 100 };
 
 type Reader = (bench: Workbench, random: Random) => Promise<string | undefined>;
@@ -74,12 +74,12 @@ const readers: Readonly<Record<string, Reader>> = {
     return asking && (await answer(bench, asking)).id;
   },
   'lockkeeper receipt': async (bench) => {
-    (await latestReceipt(storeOf(bench), place, typed)).text(screen);
+    (await latestReceipt(storeOf(bench), place, flags)).text(screen);
     return undefined;
   },
   'lockkeeper receipt <run>': async (bench, random) => {
     const { id } = random.one(runsOf(bench).filter(({ report }) => report));
-    (await receiptOfRun({ store: storeOf(bench), repository, run: id, typed } as View)).text(screen);
+    (await receiptOfRun({ store: storeOf(bench), repository, run: id, flags } as View)).text(screen);
     return undefined;
   },
 };

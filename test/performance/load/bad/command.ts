@@ -6,7 +6,7 @@ import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
 import { commands } from '../../../../functions/cli/command-table.ts';
 import { ingestCommand } from '../../../../functions/cli/commands/drift-ingest.ts';
 import { validate } from '../../../../functions/cli/commands/validate.ts';
-import type { Answer } from '../../../../functions/cli/model/result.ts';
+import type { CommandResult } from '../../../../functions/cli/model/result.ts';
 import { createConsole } from '../../../../functions/cli/output/console.ts';
 import { printDiagnostics } from '../../../../functions/cli/output/print-result.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
@@ -106,7 +106,7 @@ async function carriedOut(random: Random): Promise<Answered> {
   const redactor = createRedactor();
   const console = createConsole({ stdout: way, stderr: way, redactor, colour: false });
   try {
-    let answer: Answer;
+    let answer: CommandResult;
     if (random.chance(0.5)) {
       const plan = damagedText(goodPlan.replace('{ secret: env://KEY }', carried), random);
       put('release.plan.yaml', plan);
