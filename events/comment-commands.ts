@@ -1,4 +1,4 @@
-import type { Said } from './line-command.ts';
+import type { LineCommandRequest } from './line-command.ts';
 
 /** Commands are read from a comment's first line. The rest of the comment is not stored. */
 const retry = /^[ \t]*\/lockkeeper[ \t]+retry[ \t]*(?:\r?\n|$)/;
@@ -21,11 +21,11 @@ export function parsePruneComment(body: string): PruneComment | undefined {
 }
 
 /** Parses `adopt|reconcile|recreate|confirm <line>` and `accept <line> until <date> <reason>`. The controller reports a missing date or reason. */
-export function parseLineCommand(body: string): Said | undefined {
+export function parseLineCommand(body: string): LineCommandRequest | undefined {
   const [, verb, rest] = lineCommandPattern.exec(body) ?? [];
   const [line = '', ...words] = (rest ?? '').trim().split(/[ \t]+/);
   if (verb === undefined || line === '' || line.length > 512) return undefined;
-  if (verb !== 'accept') return words.length === 0 ? { verb: verb as Said['verb'], line } : undefined;
+  if (verb !== 'accept') return words.length === 0 ? { verb: verb as LineCommandRequest['verb'], line } : undefined;
   const [until, ...why] = words[0] === 'until' ? words.slice(1) : [undefined, ...words];
   const reason = why.join(' ').slice(0, 1000);
   return { verb, line, ...(until === undefined ? {} : { until: until.slice(0, 64) }), ...(reason === '' ? {} : { reason }) };

@@ -10,4 +10,4 @@ export const lineCommand = z.strictObject({
   until: z.string().max(64).optional(),
   reason: z.string().max(1000).optional(),
 });
-export type Said = z.infer<typeof lineCommand>;
+export type LineCommandRequest = z.infer<typeof lineCommand>;

@@ -2,8 +2,8 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type BundleResult, bundle } from './bundle.ts';
+import { localTiming } from './constructs/timing.ts';
 import { synthesizeTemplate } from './template.ts';
-import { localTiming } from './timing.ts';
 
 const root = join(import.meta.dirname, '..');
 

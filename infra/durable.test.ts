@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { idOf, propertiesOf } from '../test/support/template/reading.ts';
+import { awsTiming } from './constructs/timing.ts';
 import { synthesizeTemplate } from './template.ts';
-import { awsTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 

@@ -14,8 +14,8 @@ import { LockkeeperQueues } from './constructs/queues.ts';
 import { LockkeeperSchedule } from './constructs/schedule.ts';
 import { LockkeeperSecrets } from './constructs/secrets.ts';
 import { LockkeeperTable } from './constructs/table.ts';
+import { awsTiming, checkTiming, type Timing } from './constructs/timing.ts';
 import { LockkeeperToolProjects } from './constructs/tool-projects.ts';
-import { awsTiming, checkTiming, type Timing } from './timing.ts';
 
 export interface LockkeeperStackProps extends StackProps {
   readonly timing: Timing;

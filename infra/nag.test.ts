@@ -7,8 +7,8 @@ import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
 import { AwsSolutionsChecks } from 'cdk-nag';
 import { afterAll, describe, expect, it } from 'vitest';
+import { awsTiming } from './constructs/timing.ts';
 import { LockkeeperStack } from './lockkeeper-stack.ts';
-import { awsTiming } from './timing.ts';
 
 const outdir = mkdtempSync(join(tmpdir(), 'lockkeeper-nag-'));
 afterAll(() => rmSync(outdir, { recursive: true, force: true }));

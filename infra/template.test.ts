@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { App } from 'aws-cdk-lib';
 import { describe, expect, it } from 'vitest';
 import { ofType } from '../test/support/template/reading.ts';
+import { awsTiming, shortTiming } from './constructs/timing.ts';
 import { readDeployOptions } from './lockkeeper-stack.ts';
 import { synthesizeTemplate } from './template.ts';
-import { awsTiming, shortTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 

@@ -4,9 +4,9 @@ import { approvalRequestOf, type Run } from '../../shared/model/run/run.ts';
 import { readDecisions } from '../../shared/store/approvals/decision.ts';
 import { readLog } from '../../shared/store/runs/run-log.ts';
 import { commandKey } from '../../shared/table/keys.ts';
-import { postAs, stackAs } from '../../test/support/ports/cli-api.ts';
-import { answer, askedRun, knowPeople, principalOf, putPolicy } from '../../test/support/ports/people.ts';
-import { openWorkbench, repository, type Workbench } from '../../test/support/ports/workbench.ts';
+import { answer, configureApprovers, principalOf, putPolicy, runAwaitingApproval } from '../../test/support/harness/approvals.ts';
+import { postAs, stackAs } from '../../test/support/harness/cli-api.ts';
+import { createHarness, type Harness, repository } from '../../test/support/harness/harness.ts';
 import type { Post } from '../cli/backends/remote/api.ts';
 import { sendWithdrawal } from '../cli/backends/remote/decisions.ts';
 import { githubDeadlineMs } from './policy.ts';
@@ -16,19 +16,19 @@ const [ada, bob, eve] = [principalOf('ada'), principalOf('bob'), principalOf('ev
 const requestId = 'A'.repeat(26);
 const canary = 'canary-in-a-request-4711';
 
-let bench: Workbench;
+let harness: Harness;
 let run: Run;
 let question: { run: string; q: number; digest: string };
 beforeEach(async () => {
-  bench = openWorkbench('deployed');
-  bench.code.repository = { id: repository.id, defaultBranch: 'main' };
-  knowPeople(bench, ['ada', 'bob'], ['ada', 'bob'], 2);
-  run = await askedRun(bench, [{ id: 'a', things: { x: '1' } }]);
+  harness = createHarness('deployed');
+  harness.code.repository = { id: repository.id, defaultBranch: 'main' };
+  configureApprovers(harness, ['ada', 'bob'], ['ada', 'bob'], 2);
+  run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]);
   question = { run: run.id, q: approvalRequestOf(run).q, digest: approvalRequestOf(run).digest };
 });
 afterEach(() => void vi.useRealTimers());
 
-const api = (principal: string) => stackAs(bench.world(), principal).api;
+const api = (principal: string) => stackAs(harness.world(), principal).api;
 const approval = (id = requestId) => ({ action: 'approve', requestId: id, ...question }) as const;
 const cancel = () =>
   ({
@@ -43,9 +43,9 @@ const cancel = () =>
     commit: run.commit,
     reconcile: false,
   }) as const;
-const decisions = async () => (await readDecisions(bench.memory.table, question)).map(({ verdict, person }) => `${verdict} by ${person.name}`);
-const logged = async (name: string) => (await readLog(bench.memory, run.id)).filter(({ event }) => event === name).map(({ detail }) => detail);
-const settled = () => bench.quiet().then(() => bench.run(run.id));
+const decisions = async () => (await readDecisions(harness.memory.table, question)).map(({ verdict, person }) => `${verdict} by ${person.name}`);
+const logged = async (name: string) => (await readLog(harness.memory, run.id)).filter(({ event }) => event === name).map(({ detail }) => detail);
+const settled = () => harness.quiet().then(() => harness.run(run.id));
 
 describe('the caller', () => {
   it('counts once however often they approve, and a second person completes the approval', async () => {
@@ -58,30 +58,30 @@ describe('the caller', () => {
   });
 
   it('cannot name somebody else in the request [SEC-97]', async () => {
-    const before = bench.memory.items();
+    const before = harness.memory.items();
     for (const claim of [{ person: { name: 'bob', principal: bob } }, { principal: bob }, { requestContext: { authorizer: { iam: { userArn: bob } } } }]) {
       await expect(api(ada).decide({ ...approval(), ...claim })).rejects.toMatchObject({ code: 'USAGE' });
       await expect(api(ada).run({ ...cancel(), ...claim })).rejects.toMatchObject({ code: 'USAGE' });
     }
-    expect(bench.memory.items()).toEqual(before);
+    expect(harness.memory.items()).toEqual(before);
   });
 
   it('cannot replace or withdraw another person’s rejection [SEC-98]', async () => {
     await api(bob).decide({ ...approval(), action: 'reject' });
-    await expect(sendWithdrawal(stackAs(bench.world(), ada), repository.id, question.digest, 'bob')).rejects.toMatchObject({ code: 'NOT_FOUND' });
+    await expect(sendWithdrawal(stackAs(harness.world(), ada), repository.id, question.digest, 'bob')).rejects.toMatchObject({ code: 'NOT_FOUND' });
     await api(ada).decide(approval());
     expect((await settled()).outcome).toBe('rejected');
   });
 
   it.each([{}, { authorizer: {} }, { authorizer: { iam: { userArn: null } } }])('is refused without an IAM identity: %j', async (requestContext) => {
     const event = { routeKey: 'POST /cli/decide', body: JSON.stringify(approval()), isBase64Encoded: false, requestContext };
-    expect((await handleRequest(bench.world(), event)).statusCode).toBe(403);
+    expect((await handleRequest(harness.world(), event)).statusCode).toBe(403);
     expect(await decisions()).toEqual([]);
   });
 
   it('is mapped by the current policy', async () => {
     await expect(api(eve).decide(approval())).rejects.toMatchObject({ code: 'APPROVER_NOT_A_PERSON' });
-    knowPeople(bench, ['eve'], ['eve', 'bob'], 2);
+    configureApprovers(harness, ['eve'], ['eve', 'bob'], 2);
     await api(eve).decide(approval());
     await expect(api(ada).decide(approval())).rejects.toMatchObject({ code: 'APPROVER_NOT_A_PERSON' });
     expect(await decisions()).toEqual(['approve by eve']);
@@ -92,7 +92,7 @@ describe('the caller', () => {
     ['hangs', () => new Promise<never>(() => undefined)],
   ])('is mapped by the stored policy while GitHub %s', async (_, defaultTip) => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    const world = bench.world();
+    const world = harness.world();
     const asked = Promise.withResolvers<void>();
     const codeHost = { ...world.codeHost, defaultTip: () => Promise.resolve(asked.resolve()).then(defaultTip) };
     const sent = stackAs({ ...world, codeHost }, ada).api.decide(approval());
@@ -104,7 +104,7 @@ describe('the caller', () => {
   it('of a command is authorised by the controller', async () => {
     await api(eve).run(cancel());
     expect((await settled()).phase).toBe('awaiting');
-    expect(await bench.memory.table.get(commandKey(`command:${requestId}`))).toMatchObject({
+    expect(await harness.memory.table.get(commandKey(`command:${requestId}`))).toMatchObject({
       person: { principal: eve },
       problem: { code: 'APPROVER_NOT_A_PERSON' },
     });
@@ -116,25 +116,25 @@ describe('the caller', () => {
   it('cannot use a colleague’s session name to replace or withdraw their approval', async () => {
     const session = (name: string) => `arn:aws:sts::123456789012:assumed-role/operators/${name}`;
     const approvers = ['ada', 'bob'].map((github) => ({ github, aws: session(github) }));
-    putPolicy(bench, JSON.stringify({ version: 1, environments: { production: { approvers, required: 2 } } }));
-    bench.code.people.set('bob', 'write');
-    await answer(bench, run, 'approve', { name: 'bob', through: 'github', via: 'comment' });
+    putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { approvers, required: 2 } } }));
+    harness.code.people.set('bob', 'write');
+    await answer(harness, run, 'approve', { name: 'bob', through: 'github', via: 'comment' });
     for (const request of [approval(), { action: 'withdraw', ...question } as const])
       await expect(api(session('bob')).decide(request)).rejects.toMatchObject({ code: 'NOT_AN_APPROVER' });
-    expect(await readDecisions(bench.memory.table, question)).toMatchObject([{ person: { through: 'github' } }]);
+    expect(await readDecisions(harness.memory.table, question)).toMatchObject([{ person: { through: 'github' } }]);
   });
 });
 
 describe('a bad request', () => {
   it('cannot decide on the run route, or run on the decide route [SEC-99]', async () => {
-    const post = postAs(bench.world(), ada);
+    const post = postAs(harness.world(), ada);
     const responses = [await post('run', JSON.stringify(approval())), await post('decide', JSON.stringify(cancel()))];
     expect(responses).toMatchObject([{ statusCode: 400 }, { statusCode: 400 }]);
     expect([(await settled()).phase, await decisions()]).toEqual(['awaiting', []]);
   });
 
   it('is refused without a write and without being quoted', async () => {
-    const before = bench.memory.items();
+    const before = harness.memory.items();
     const changes = [
       { intent: canary },
       { [canary]: 1 },
@@ -144,11 +144,11 @@ describe('a bad request', () => {
       { recreate: Array(20_000).fill(canary) },
     ];
     for (const body of ['', 'null', '[]', canary, ...changes.map((change) => JSON.stringify({ ...cancel(), ...change }))]) {
-      const response = await postAs(bench.world(), ada)('run', body);
+      const response = await postAs(harness.world(), ada)('run', body);
       expect(response.statusCode).toBe(400);
-      expect(JSON.stringify([response, bench.logged])).not.toContain(canary);
+      expect(JSON.stringify([response, harness.logged])).not.toContain(canary);
     }
-    expect(bench.memory.items()).toEqual(before);
+    expect(harness.memory.items()).toEqual(before);
   });
 
   it.each([{ q: 2 }, { digest: 'f'.repeat(64) }, { run: 'unknown' }])('cannot approve what is not pending: %j', async (change) => {
@@ -163,35 +163,35 @@ describe('a bad request', () => {
 });
 
 it('masks secrets in a failure that it returns', async () => {
-  const world = bench.world();
+  const world = harness.world();
   world.redactor.register(canary);
-  bench.queues.faults.fail(() => true, new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `refused ${canary}`, hint: canary }));
+  harness.queues.faults.fail(() => true, new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `refused ${canary}`, hint: canary }));
   const response = await postAs(world, ada)('run', JSON.stringify(cancel()));
   expect(response.statusCode).toBe(503);
-  expect(JSON.stringify([response, bench.logged])).not.toContain(canary);
+  expect(JSON.stringify([response, harness.logged])).not.toContain(canary);
 });
 
 const isWrite = ({ op }: { op: string }): boolean => op === 'write';
 describe.each<[string, () => void]>([
   ['nothing else', () => undefined],
-  ['the table’s answer is lost', () => bench.memory.faults.loseAnswer(isWrite)],
-  ['the function crashes before it writes', () => bench.memory.faults.fail(isWrite, new Error('crash'))],
-  ['the function crashes before it queues', () => bench.queues.faults.fail(() => true, new Error('crash'))],
+  ['the table’s answer is lost', () => harness.memory.faults.loseResponse(isWrite)],
+  ['the function crashes before it writes', () => harness.memory.faults.fail(isWrite, new Error('crash'))],
+  ['the function crashes before it queues', () => harness.queues.faults.fail(() => true, new Error('crash'))],
 ])('when the first response is lost and %s', (_, plantFault) => {
   function unreliable() {
     plantFault();
     let attempts = 0;
     const post: Post = async (route, body) => {
-      const response = postAs(bench.world(), ada)(route, body);
+      const response = postAs(harness.world(), ada)(route, body);
       return ++attempts > 1 ? response : Promise.allSettled([response]).then(() => ({ statusCode: 0, body: 'lost' }));
     };
-    return stackAs(bench.world(), ada, post);
+    return stackAs(harness.world(), ada, post);
   }
 
   it('a command is carried out once', async () => {
     await unreliable().api.run(cancel());
-    await bench.quiet();
-    expect(bench.memory.items().filter(({ sk }) => sk === 'COMMAND')).toMatchObject([{ status: 'done', run: run.id }]);
+    await harness.quiet();
+    expect(harness.memory.items().filter(({ sk }) => sk === 'COMMAND')).toMatchObject([{ status: 'done', run: run.id }]);
   });
 
   it('an approval is counted and logged once', async () => {
@@ -207,14 +207,14 @@ describe.each<[string, () => void]>([
 });
 
 it('lets no late duplicate undo what the person did afterwards', async () => {
-  const withdrawal = { action: 'withdraw', decidedAt: new Date(bench.clock.now()).toISOString(), ...question } as const;
+  const withdrawal = { action: 'withdraw', decidedAt: new Date(harness.clock.now()).toISOString(), ...question } as const;
   await api(ada).decide(approval());
   await api(ada).decide(withdrawal);
-  bench.clock.advance(1000);
+  harness.clock.advance(1000);
   await expect(api(ada).decide(approval())).rejects.toMatchObject({ code: 'ALREADY_DECIDED' });
   await api(ada).decide({ ...approval('B'.repeat(26)), action: 'reject' });
   await expect(api(ada).decide(withdrawal)).rejects.toMatchObject({ code: 'TOO_LATE' });
   expect(await decisions()).toEqual(['reject by ada']);
-  await sendWithdrawal(stackAs(bench.world(), ada), repository.id, question.digest, 'ada');
+  await sendWithdrawal(stackAs(harness.world(), ada), repository.id, question.digest, 'ada');
   expect(await logged('withdrawn')).toEqual(['by ada', 'by ada']);
 });

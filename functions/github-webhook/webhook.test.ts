@@ -241,14 +241,14 @@ describe('an accepted delivery', () => {
   });
 
   it('retries the put after a lost response and stores one event', async () => {
-    table.faults.loseAnswer(() => true, 'done');
+    table.faults.loseResponse(() => true, 'done');
     expect((await send()).statusCode).toBe(202);
     expect(table.items()).toHaveLength(1);
     expect(queues.sent).toHaveLength(1);
   });
 
   it('returns 503 and queues nothing if DynamoDB does not respond', async () => {
-    table.faults.loseAnswer(() => true, 'never', 2);
+    table.faults.loseResponse(() => true, 'never', 2);
     expect((await send()).statusCode).toBe(503);
     expect(queues.sent).toHaveLength(0);
     expect(lines.map((line) => line.level)).toEqual(['error']);

@@ -1,8 +1,8 @@
 import type { Context, SQSEvent } from 'aws-lambda';
 import { describe, expect, it } from 'vitest';
 import { RetryLater } from '../../shared/errors/retry-later.ts';
-import { recordOf } from '../../test/support/house/mail.ts';
-import { openWorkbench } from '../../test/support/ports/workbench.ts';
+import { createHarness } from '../../test/support/harness/harness.ts';
+import { recordOf } from '../../test/support/harness/poller.ts';
 import { deadLetterJob } from '../dead-letter/job.ts';
 import { lineJob } from '../line-worker/job.ts';
 import { controlJob } from '../run-controller/job.ts';
@@ -13,28 +13,28 @@ const line = { ...wake, round: 1, phase: 'applying', line: 'a' } as const;
 
 /** Runs a job on one message body. Returns whether it will be retried, and the log. */
 async function handleMessage(which: 'control' | 'lines' | 'dead', body: string, { broken }: { broken?: Error } = {}) {
-  const bench = openWorkbench();
+  const harness = createHarness();
   const handBack = async (): Promise<void> => undefined;
   const open = () => {
     if (broken) throw broken;
-    return bench.world();
+    return harness.world();
   };
   const jobs = {
     control: controlJob(
       async () => open(),
       handBack,
-      () => bench.log,
+      () => harness.log,
     ),
     lines: lineJob(
       async () => open(),
       handBack,
-      () => bench.log,
+      () => harness.log,
     ),
-    dead: deadLetterJob(open, handBack, () => bench.log),
+    dead: deadLetterJob(open, handBack, () => harness.log),
   };
   const record = { ...recordOf({ queue: 'control', message: wake, at: 0 }, 3, 'm-7'), body };
   const { batchItemFailures } = await jobs[which]({ Records: [record] } as SQSEvent, {} as Context);
-  return { back: batchItemFailures.length > 0, errors: bench.logged.filter(({ level }) => level === 'error'), bench };
+  return { back: batchItemFailures.length > 0, errors: harness.logged.filter(({ level }) => level === 'error'), harness };
 }
 
 describe('an unreadable message', () => {
@@ -72,33 +72,33 @@ describe('an unreadable message', () => {
 
 describe('a job that fails', () => {
   it('logs the run and line, with secrets masked (I1)', async () => {
-    const bench = openWorkbench();
-    const world = bench.world();
+    const harness = createHarness();
+    const world = harness.world();
     world.redactor.register(canary);
     const table = { ...world.table, get: () => Promise.reject(new Error(`the store said ${canary}`)) };
     const job = lineJob(
       async () => ({ ...world, table }),
       async () => undefined,
-      () => bench.log,
+      () => harness.log,
     );
     const { batchItemFailures } = await job({ Records: [recordOf({ queue: 'lines', message: line, at: 0 }, 1, 'm-1')] } as SQSEvent, {} as Context);
     expect(batchItemFailures).toHaveLength(1);
-    expect(bench.logged).toMatchObject([
+    expect(harness.logged).toMatchObject([
       { level: 'error', message: 'job failed; the message will be retried', fields: { run: 'r-1', line: 'a', why: 'the store said [REDACTED]' } },
     ]);
   });
 
   it('with RetryLater is requeued without an error log', async () => {
-    const bench = openWorkbench();
-    const world = bench.world();
+    const harness = createHarness();
+    const world = harness.world();
     const table = { ...world.table, get: () => Promise.reject(new RetryLater('claimed by another worker', 7)) };
     const handedBack: number[] = [];
     const job = controlJob(
       async () => ({ ...world, table }),
       async (_record, seconds) => void handedBack.push(seconds),
-      () => bench.log,
+      () => harness.log,
     );
     const { batchItemFailures } = await job({ Records: [recordOf({ queue: 'control', message: wake, at: 0 }, 1, 'm-1')] } as SQSEvent, {} as Context);
-    expect({ back: batchItemFailures.length, handedBack, logged: bench.logged }).toEqual({ back: 1, handedBack: [7], logged: [] });
+    expect({ back: batchItemFailures.length, handedBack, logged: harness.logged }).toEqual({ back: 1, handedBack: [7], logged: [] });
   });
 });

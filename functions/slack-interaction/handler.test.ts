@@ -3,7 +3,7 @@ import type { Context } from 'aws-lambda';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { payloadOf, signed } from '../../infra/simulator/slack/press.ts';
 import { type ScriptedEndpoint, scriptedEndpoint } from '../../test/contract/scripted-endpoint.ts';
-import { eventOf } from '../../test/support/ports/in-slack.ts';
+import { eventOf } from '../../test/support/harness/slack.ts';
 import { handler } from './handler.ts';
 
 const signingSecret = 'a signing secret of the app';

@@ -1,8 +1,10 @@
 /** Provider-independent tests that every op must pass. Describe an op with an {@link OpTrial} to run them. */
 import { describe, expect, it } from 'vitest';
 import { isKeep, isSecret, type Params, type PlanValue, type ReleaseContext } from '../../shared/model/config/plan.ts';
+import type { OpCall } from '../../shared/model/op/call.ts';
 import { declaredOutputs } from '../../shared/model/op/declared-outputs.ts';
-import type { Applied, LiveResource, Op, OpCall, Reading, Recall, Remembered, ResourceChange } from '../../shared/model/op/op.ts';
+import type { Op } from '../../shared/model/op/op.ts';
+import type { Applied, LiveResource, Reading, Recall, Remembered, ResourceChange } from '../../shared/model/op/resource.ts';
 import type { Resolved, ResolvedParams } from '../../shared/model/op/value.ts';
 
 /** The provider under test, created for each test. */
@@ -36,7 +38,7 @@ export interface OpTrial {
   readonly world: () => Promise<TrialWorld>;
 }
 
-const mostRounds = 5;
+const maxRounds = 5;
 
 /** Registers the contract's tests for one op. */
 export function describeOpContract(trial: OpTrial): void {
@@ -49,152 +51,152 @@ export function describeOpContract(trial: OpTrial): void {
     });
 
     it('applying defaults is idempotent', () =>
-      within(trial, ({ call }) => {
+      withHarness(trial, ({ call }) => {
         const once = op.defaults(trial.params, call.context);
         expect(op.defaults(once, call.context)).toEqual(once);
       }));
 
     it('identity, read, diff, lookup and list write nothing', () =>
-      within(trial, async (bench) => {
-        await bench.inspect();
-        const [change] = (await bench.inspect()).changes;
-        await op.lookup(remembered({ ...change, key: `${change?.key}-other` }), bench.call);
-        await op.list?.(bench.params, bench.call);
-        expect(bench.writes()).toBe(0);
+      withHarness(trial, async (harness) => {
+        await harness.inspect();
+        const [change] = (await harness.inspect()).changes;
+        await op.lookup(remembered({ ...change, key: `${change?.key}-other` }), harness.call);
+        await op.list?.(harness.params, harness.call);
+        expect(harness.writes()).toBe(0);
       }));
 
     it('listing unmanaged resources needs no more permissions than reading (R0.13, R0.14)', () =>
-      within(trial, async (bench) => {
-        await bench.applyAll();
-        await bench.inspect();
-        const read = new Set(bench.asked());
-        await op.list?.(bench.params, bench.call);
-        expect(bench.asked().filter((request) => !read.has(request))).toEqual([]);
+      withHarness(trial, async (harness) => {
+        await harness.applyAll();
+        await harness.inspect();
+        const read = new Set(harness.asked());
+        await op.list?.(harness.params, harness.call);
+        expect(harness.asked().filter((request) => !read.has(request))).toEqual([]);
       }));
 
     it('restore returns to the captured value and is idempotent (P4)', () =>
-      within(trial, async (bench) => {
-        const { resources } = await bench.applyAll();
-        const { reading } = await bench.inspect();
+      withHarness(trial, async (harness) => {
+        const { resources } = await harness.applyAll();
+        const { reading } = await harness.inspect();
         for (const made of resources) {
-          const previous = op.capture?.(made.key, reading, bench.params);
+          const previous = op.capture?.(made.key, reading, harness.params);
           expect(previous === undefined || op.restore !== undefined).toBe(true);
-          for (const _ of [1, 2]) if (previous) await op.restore?.(made, previous, bench.call);
-          expect(await op.lookup(remembered(made), bench.call)).toMatchObject({ id: made.id, hash: made.hash });
+          for (const _ of [1, 2]) if (previous) await op.restore?.(made, previous, harness.call);
+          expect(await op.lookup(remembered(made), harness.call)).toMatchObject({ id: made.id, hash: made.hash });
         }
       }));
 
     it('a missing resource is planned as a create with its expected hash', () =>
-      within(trial, async (bench) => {
-        const { changes } = await bench.inspect();
+      withHarness(trial, async (harness) => {
+        const { changes } = await harness.inspect();
         expect(changes.map((change) => change.kind)).toEqual(changes.map(() => 'create'));
-        const { resources } = await bench.applyAll();
+        const { resources } = await harness.applyAll();
         expect(hashes(resources)).toEqual(hashes(changes));
       }));
 
     it('a diff against empty live state gives the same creates without a request', () =>
-      within(trial, async (bench) => {
-        const { changes } = await bench.inspect();
-        const blind = op.diff(bench.params, { resources: [], outputs: {}, live: op.nothingLive }, bench.call.context);
+      withHarness(trial, async (harness) => {
+        const { changes } = await harness.inspect();
+        const blind = op.diff(harness.params, { resources: [], outputs: {}, live: op.nothingLive }, harness.call.context);
         expect(blind.map(({ key, kind }) => [key, kind])).toEqual(changes.map(({ key }) => [key, 'create']));
         const valuesOf = (found: readonly ResourceChange[]) => found.flatMap(({ fields }) => fields.map(({ path, hashAfter }) => [path, hashAfter]));
         expect(valuesOf(blind)).toEqual(valuesOf(changes));
       }));
 
     it('a second apply writes nothing', () =>
-      within(trial, async (bench) => {
-        const first = await bench.applyAll();
-        const before = bench.writes();
-        const { reading, changes } = await bench.inspect();
+      withHarness(trial, async (harness) => {
+        const first = await harness.applyAll();
+        const before = harness.writes();
+        const { reading, changes } = await harness.inspect();
         expect(changes.map((change) => change.kind)).toEqual(changes.map(() => 'unchanged'));
-        const second = await op.apply(bench.params, reading, changes, bench.call);
-        expect(bench.writes()).toBe(before);
+        const second = await op.apply(harness.params, reading, changes, harness.call);
+        expect(harness.writes()).toBe(before);
         expect(second).toMatchObject({ done: true, created: [] });
         expect(hashes((second as Done).resources)).toEqual(hashes(first.resources));
       }));
 
     it('read, lookup and list return the same stable hash', () =>
-      within(trial, async (bench) => {
-        const { resources } = await bench.applyAll();
+      withHarness(trial, async (harness) => {
+        const { resources } = await harness.applyAll();
         for (const _ of [1, 2]) {
-          expect(hashes((await bench.inspect()).reading.resources)).toEqual(hashes(resources));
-          for (const made of resources) expect(await op.lookup(remembered(made), bench.call)).toMatchObject({ hash: made.hash });
+          expect(hashes((await harness.inspect()).reading.resources)).toEqual(hashes(resources));
+          for (const made of resources) expect(await op.lookup(remembered(made), harness.call)).toMatchObject({ hash: made.hash });
         }
       }));
 
     it('adopted lines plan no changes (R0.3)', () =>
-      within(trial, async (bench) => {
+      withHarness(trial, async (harness) => {
         if (!op.adopt) return;
-        const keys = (await bench.applyAll()).resources.map(({ key }) => key);
+        const keys = (await harness.applyAll()).resources.map(({ key }) => key);
         const lines = op.adopt(keys);
         expect(lines.flatMap((line) => line.keys).sort()).toEqual([...keys].sort());
         for (const line of lines) {
           expect(op.params.safeParse(line.params).success).toBe(true);
-          const params = resolve(op.defaults(line.params, bench.call.context));
-          const changes = op.diff(params, await op.read(params, bench.call), bench.call.context);
+          const params = resolve(op.defaults(line.params, harness.call.context));
+          const changes = op.diff(params, await op.read(params, harness.call), harness.call.context);
           expect(changes.map(({ key, kind }) => [key, kind])).toEqual(line.keys.map((key) => [key, 'unchanged']));
         }
       }));
 
     it('an apply from a stale read fails with "exists" and overwrites nothing', () =>
-      within(trial, async (bench) => {
+      withHarness(trial, async (harness) => {
         if (trial.secondCreate === 'harmless') return;
-        const stale = await bench.inspect();
-        const { resources } = await bench.applyAll();
-        const again = op.apply(bench.params, stale.reading, stale.changes, bench.call);
+        const stale = await harness.inspect();
+        const { resources } = await harness.applyAll();
+        const again = op.apply(harness.params, stale.reading, stale.changes, harness.call);
         await expect(again).rejects.toMatchObject({ problem: { code: 'PROVIDER_CONFLICT', details: { exists: true } } });
-        expect(hashes((await bench.inspect()).reading.resources)).toEqual(hashes(resources));
+        expect(hashes((await harness.inspect()).reading.resources)).toEqual(hashes(resources));
       }));
 
     it('lookup finds a created resource by id and by key', () =>
-      within(trial, async (bench) => {
-        for (const made of (await bench.applyAll()).resources) {
-          expect(await op.lookup(remembered(made), bench.call)).toMatchObject({ key: made.key, id: made.id, hash: made.hash });
-          expect(await op.lookup(remembered({ ...made, id: undefined }), bench.call)).toMatchObject({ key: made.key, id: made.id, hash: made.hash });
+      withHarness(trial, async (harness) => {
+        for (const made of (await harness.applyAll()).resources) {
+          expect(await op.lookup(remembered(made), harness.call)).toMatchObject({ key: made.key, id: made.id, hash: made.hash });
+          expect(await op.lookup(remembered({ ...made, id: undefined }), harness.call)).toMatchObject({ key: made.key, id: made.id, hash: made.hash });
         }
       }));
 
     it('lookup of an unknown id returns undefined even if the key exists', () =>
-      within(trial, async (bench) => {
-        const [made] = (await bench.applyAll()).resources;
-        expect(await op.lookup(remembered({ ...made, key: made?.key ?? '', id: 'never-was' }), bench.call)).toBeUndefined();
+      withHarness(trial, async (harness) => {
+        const [made] = (await harness.applyAll()).resources;
+        expect(await op.lookup(remembered({ ...made, key: made?.key ?? '', id: 'never-was' }), harness.call)).toBeUndefined();
       }));
 
     it.each(['loseNextAnswer', 'answerNonsense'] as const)('after a lost create response (%s), lookup by key returns the expected hash', (fault) =>
-      within(trial, async (bench) => {
-        const { reading, changes } = await bench.inspect();
-        bench[fault]();
-        await expect(op.apply(bench.params, reading, changes, bench.call)).rejects.toMatchObject({
+      withHarness(trial, async (harness) => {
+        const { reading, changes } = await harness.inspect();
+        harness[fault]();
+        await expect(op.apply(harness.params, reading, changes, harness.call)).rejects.toMatchObject({
           problem: { code: expect.stringMatching(/^PROVIDER_(TRANSIENT|RESPONSE)$/) },
         });
         for (const change of changes)
-          expect(await op.lookup(remembered({ key: change.key, recall: change.recall }), bench.call)).toMatchObject({ hash: change.hash });
+          expect(await op.lookup(remembered({ key: change.key, recall: change.recall }), harness.call)).toMatchObject({ hash: change.hash });
       }),
     );
 
     it('destroy removes the resource and is idempotent', () =>
-      within(trial, async (bench) => {
-        const { resources } = await bench.applyAll();
+      withHarness(trial, async (harness) => {
+        const { resources } = await harness.applyAll();
         for (const round of [1, 2]) {
-          for (const made of resources) await op.destroy(made, bench.call);
-          if (round === 1) await stillThere(trial, resources, bench.call);
+          for (const made of resources) await op.destroy(made, harness.call);
+          if (round === 1) await remaining(trial, resources, harness.call);
         }
       }));
 
     it('apply and read both return the declared immediate outputs', () =>
-      within(trial, async (bench) => {
-        const { outputs } = await bench.applyAll();
+      withHarness(trial, async (harness) => {
+        const { outputs } = await harness.applyAll();
         const immediate = Object.entries(declared(trial)).filter(([, spec]) => spec.available === 'immediate');
         expect(Object.keys(outputs).sort()).toEqual(immediate.map(([name]) => name).sort());
-        expect((await bench.inspect()).reading.outputs).toEqual(outputs);
+        expect((await harness.inspect()).reading.outputs).toEqual(outputs);
       }));
 
     it('keys, ids, labels, identity and diffs contain no secrets or credentials', () =>
-      within(trial, async (bench) => {
-        const { changes } = await bench.inspect();
-        const { resources, outputs } = await bench.applyAll();
+      withHarness(trial, async (harness) => {
+        const { changes } = await harness.inspect();
+        const { resources, outputs } = await harness.applyAll();
         const open = Object.fromEntries(Object.entries(outputs).filter(([name]) => declared(trial)[name]?.sensitive !== true));
-        const shown = JSON.stringify([changes, resources, bench.call.identity, open]);
+        const shown = JSON.stringify([changes, resources, harness.call.identity, open]);
         for (const secret of [trial.credential, ...Object.values(trial.secrets ?? {})]) expect(shown).not.toContain(secret);
         for (const [name, value] of Object.entries(outputs)) if (declared(trial)[name]?.sensitive) expect(shown).not.toContain(String(value));
       }));
@@ -213,7 +215,7 @@ const declared = ({ op, params }: OpTrial) => declaredOutputs(op, params);
 type Done = Extract<Applied, { done: true }>;
 
 /** A provider with the op's parameters and call prepared. */
-interface Bench extends TrialWorld {
+interface OpHarness extends TrialWorld {
   readonly params: ResolvedParams;
   readonly call: OpCall;
   inspect(): Promise<{ reading: Reading<unknown>; changes: readonly ResourceChange[] }>;
@@ -221,16 +223,16 @@ interface Bench extends TrialWorld {
   applyAll(): Promise<Done>;
 }
 
-async function within(trial: OpTrial, test: (bench: Bench) => void | Promise<void>): Promise<void> {
+async function withHarness(trial: OpTrial, test: (harness: OpHarness) => void | Promise<void>): Promise<void> {
   const world = await trial.world();
   try {
-    await test(await benchOf(trial, world));
+    await test(await createHarness(trial, world));
   } finally {
     await world.stop();
   }
 }
 
-async function benchOf({ op, params: written, secrets = {} }: OpTrial, world: TrialWorld): Promise<Bench> {
+async function createHarness({ op, params: written, secrets = {} }: OpTrial, world: TrialWorld): Promise<OpHarness> {
   const call: OpCall = { ...world.call, identity: await op.identity(world.call) };
   const params = resolve(op.defaults(written, call.context), secrets);
   const inspect = async () => {
@@ -238,14 +240,14 @@ async function benchOf({ op, params: written, secrets = {} }: OpTrial, world: Tr
     return { reading, changes: op.diff(params, reading, call.context) };
   };
   const applyAll = async (): Promise<Done> => {
-    for (let round = 0; round < mostRounds; round++) {
+    for (let round = 0; round < maxRounds; round++) {
       const { reading, changes } = await inspect();
       const applied = await op.apply(params, reading, changes, call);
       if (applied.done) return applied;
       expect(applied.seconds).toBeGreaterThanOrEqual(1);
       world.settle();
     }
-    throw new Error(`not done after ${mostRounds} rounds`);
+    throw new Error(`not done after ${maxRounds} rounds`);
   };
   return { ...world, params, call, inspect, applyAll };
 }
@@ -266,7 +268,7 @@ function leafOf(value: PlanValue, secrets: Readonly<Record<string, string>>): Re
 const hashes = (found: readonly { readonly key: string; readonly hash?: string }[]): [string, string | undefined][] =>
   found.map(({ key, hash }): [string, string | undefined] => [key, hash]).sort(([a], [b]) => (a < b ? -1 : 1));
 
-async function stillThere(trial: OpTrial, resources: readonly LiveResource[], call: OpCall): Promise<void> {
+async function remaining(trial: OpTrial, resources: readonly LiveResource[], call: OpCall): Promise<void> {
   for (const made of resources) {
     const found = await trial.op.lookup(remembered(made), call);
     if (trial.destroy === 'removes') expect(found).toBeUndefined();

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { functionOf, ofType } from '../../test/support/template/reading.ts';
 import { synthesizeTemplate } from '../template.ts';
-import { awsTiming, visibilityOf } from '../timing.ts';
 import { brokenGlassLine, clickFailedLine, runEndedLine, sweptLine } from './alarms.ts';
+import { awsTiming, visibilityOf } from './timing.ts';
 
 const root = join(import.meta.dirname, '../..');
 const template = synthesizeTemplate({ timing: awsTiming });

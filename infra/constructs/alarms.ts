@@ -7,8 +7,8 @@ import { FilterPattern, type ILogGroup, MetricFilter } from 'aws-cdk-lib/aws-log
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { controlTimeoutOf, type Timing, visibilityOf } from '../timing.ts';
 import type { LockkeeperQueues } from './queues.ts';
+import { controlTimeoutOf, type Timing, visibilityOf } from './timing.ts';
 
 /** Hours an approval request may stay open before an alarm fires: half its default lifetime. */
 const PENDING_APPROVAL_HOURS = 12;

@@ -8,7 +8,7 @@ import { kindsByType } from '../local/resources/kinds.ts';
 import { modelOf } from '../local/template/stack-model.ts';
 import { templateSchema } from '../local/template/template.ts';
 import { synthesizeTemplate } from '../template.ts';
-import { awsTiming } from '../timing.ts';
+import { awsTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 const machineId = idOf(template, 'AWS::StepFunctions::StateMachine', 'ApprovalsStateMachine');

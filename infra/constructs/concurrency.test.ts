@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { kindsByType } from '../local/resources/kinds.ts';
-import type { Place } from '../local/template/place.ts';
+import type { Endpoints } from '../local/template/endpoints.ts';
 import { modelOf } from '../local/template/stack-model.ts';
 import { templateSchema } from '../local/template/template.ts';
 import { synthesizeTemplate } from '../template.ts';
-import { awsTiming } from '../timing.ts';
+import { awsTiming } from './timing.ts';
 
 const template = templateSchema.parse(synthesizeTemplate({ timing: awsTiming }));
 
@@ -12,6 +12,6 @@ test.each([
   [{ ControlConcurrency: '10', LineConcurrency: '50' }, [10, 50, 2, 2]],
   [{ ControlConcurrency: '2', LineConcurrency: '4' }, ['2', '4', 2, 2]],
 ])('the parameters %j limit the queue mappings to %j', (parameters, limits) => {
-  const mappings = modelOf(template, kindsByType, {} as Place, parameters).resources.filter(({ type }) => type === 'AWS::Lambda::EventSourceMapping');
+  const mappings = modelOf(template, kindsByType, {} as Endpoints, parameters).resources.filter(({ type }) => type === 'AWS::Lambda::EventSourceMapping');
   expect(mappings.map(({ properties }) => properties['ScalingConfig'])).toEqual(limits.map((MaximumConcurrency) => ({ MaximumConcurrency })));
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { actionsOf, arnOf, functionOf, functionsOf, idOf, ofType, rightsOf, variablesOf } from '../../test/support/template/reading.ts';
 import { entries } from '../bundle.ts';
 import { synthesizeTemplate } from '../template.ts';
-import { awsTiming } from '../timing.ts';
+import { awsTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 const items = ['dynamodb:DeleteItem', 'dynamodb:GetItem', 'dynamodb:PutItem', 'dynamodb:Query', 'dynamodb:UpdateItem'];

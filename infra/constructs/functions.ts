@@ -3,7 +3,6 @@ import { EventSourceMapping, type Function as LambdaFunction } from 'aws-cdk-lib
 import type { ILogGroup } from 'aws-cdk-lib/aws-logs';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { controlTimeoutOf, type Timing } from '../timing.ts';
 import type { LockkeeperApprovalFlow } from './approval-flow.ts';
 import type { LockkeeperBucket } from './bucket.ts';
 import type { LockkeeperBus } from './bus.ts';
@@ -34,6 +33,7 @@ import { acknowledgeControllerWildcards, acknowledgeStoredPolicies, acknowledgeW
 import type { LockkeeperQueues } from './queues.ts';
 import type { LockkeeperSecrets } from './secrets.ts';
 import type { LockkeeperTable } from './table.ts';
+import { controlTimeoutOf, type Timing } from './timing.ts';
 import type { LockkeeperToolProjects } from './tool-projects.ts';
 
 /** GitHub gives up on a delivery after ten seconds. */

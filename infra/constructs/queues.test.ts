@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { functionOf, mappingsOf, ofType, propertiesOf } from '../../test/support/template/reading.ts';
 import { synthesizeTemplate } from '../template.ts';
-import { awsTiming, localTiming, shortTiming, type Timing } from '../timing.ts';
+import { awsTiming, localTiming, shortTiming, type Timing } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 const times: [string, Timing][] = [

@@ -1,7 +1,7 @@
 import { Duration } from 'aws-cdk-lib';
 import { Queue, QueueEncryption } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import { controlTimeoutOf, type Timing, visibilityOf } from '../timing.ts';
+import { controlTimeoutOf, type Timing, visibilityOf } from './timing.ts';
 
 /**
  * Receives before a message is dead-lettered. AWS recommends at least five, because throttling uses some up. Control messages get more: they

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { controlMessage } from '../../events/control-message.ts';
 import { actionsOf, idOf, ofType, propertiesOf } from '../../test/support/template/reading.ts';
-import { transformed } from '../local/events/transformed.ts';
+import { transformInput } from '../local/events/input-transformer.ts';
 import { synthesizeTemplate } from '../template.ts';
-import { awsTiming } from '../timing.ts';
+import { awsTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
 const bucket = idOf(template, 'AWS::S3::Bucket', 'ObjectsBucket');
@@ -81,7 +81,12 @@ describe('the CodeBuild projects', () => {
     const variables = [{ name: 'LOCKKEEPER_TOOL_TOKEN', value: 'run-0-abc', type: 'PLAINTEXT' }];
     const event = { detail: { 'build-status': 'FAILED', 'additional-information': { environment: { 'environment-variables': variables } } } };
     const [target] = Targets;
-    expect(controlMessage.parse(target && transformed(target.InputTransformer, event))).toEqual({ format: 7, look: 'tool-job', variables, group: 'tool-job' });
+    expect(controlMessage.parse(target && transformInput(target.InputTransformer, event))).toEqual({
+      format: 7,
+      look: 'tool-job',
+      variables,
+      group: 'tool-job',
+    });
   });
 
   it('are accessible only to the line worker and, for stopping, the controller [SEC-43]', () => {

@@ -13,7 +13,7 @@ export interface IdleOptions {
   readonly ignoreDelayed?: boolean;
 }
 
-export interface Busy {
+export interface ActivitySources {
   readonly functions: Pick<FunctionHost, 'running'>;
   readonly machines: Pick<Machines, 'moving'>;
   readonly builds: Pick<Builds, 'running'>;
@@ -23,19 +23,19 @@ export interface Busy {
   readonly failedReceipts: ReadonlySet<string> | undefined;
 }
 
-const lookEveryMs = 10;
+const pollMs = 10;
 
 /**
  * Waits until no function, build or execution is active and all consumed queues are empty. Ignores executions waiting for a token.
  * @throws Error on timeout, listing the remaining work.
  */
-export async function becomeIdle(busy: Busy, { withinMs = 300_000, ignoreDelayed = false }: IdleOptions = {}): Promise<void> {
+export async function waitUntilIdle(busy: ActivitySources, { withinMs = 300_000, ignoreDelayed = false }: IdleOptions = {}): Promise<void> {
   const end = performance.now() + withinMs;
   for (;;) {
     const due = await nextDue(busy);
     // Check producers before queues. They send before finishing, so no message can be missed between the checks.
     const running = busy.functions.running();
-    const moving = busy.machines.moving();
+    const moving = busy.machines.active();
     const building = busy.builds.running();
     const queues = await queuesWithMessages(busy, ignoreDelayed);
     if (running === 0 && moving === 0 && building === 0 && queues.length === 0) return;
@@ -45,13 +45,16 @@ export async function becomeIdle(busy: Busy, { withinMs = 300_000, ignoreDelayed
       );
     }
     skipTo(due);
-    await setTimeout(lookEveryMs);
+    await setTimeout(pollMs);
   }
 }
 
 /** See `LocalStack.nextDue`. */
-export async function nextDue({ functions, machines, builds, mappings, emulators, failedReceipts }: Busy, hungBuilds = 0): Promise<number | undefined> {
-  const working = (): boolean => functions.running() + machines.moving() > 0 || builds.running() > hungBuilds;
+export async function nextDue(
+  { functions, machines, builds, mappings, emulators, failedReceipts }: ActivitySources,
+  hungBuilds = 0,
+): Promise<number | undefined> {
+  const working = (): boolean => functions.running() + machines.active() > 0 || builds.running() > hungBuilds;
   if (!failedReceipts || working()) return undefined;
   const due = await emulators.dataPlane.nextDue(mappings.fed(), failedReceipts);
   return working() ? undefined : due;
@@ -62,7 +65,7 @@ export function skipTo(due: number | undefined): void {
   if (due !== undefined && due < Infinity) advanceClock(due - Date.now());
 }
 
-async function queuesWithMessages({ mappings, emulators }: Busy, ignoreDelayed: boolean): Promise<string[]> {
+async function queuesWithMessages({ mappings, emulators }: ActivitySources, ignoreDelayed: boolean): Promise<string[]> {
   const depths = await emulators.dataPlane.depths();
   return mappings.fed().filter((name) => {
     const depth = depths[name];

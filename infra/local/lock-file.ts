@@ -76,14 +76,14 @@ async function releaseFolder(folder: string, own: Lock, endpoint: HolderEndpoint
  * Locks the folder or attaches to its holder, waiting if the holder is shutting down.
  * @throws LockkeeperError STATE_FOLDER if the holder neither responds nor exits within `withinMs`.
  */
-export async function acquireOrAttach(folder: string, how: { command: string; withinMs?: number }): Promise<Held | Attached> {
-  const end = Date.now() + (how.withinMs ?? 30_000);
+export async function acquireOrAttach(folder: string, options: { command: string; withinMs?: number }): Promise<Held | Attached> {
+  const end = Date.now() + (options.withinMs ?? 30_000);
   for (;;) {
-    const answer = await acquireFolder(folder, how);
+    const answer = await acquireFolder(folder, options);
     if (answer.held) return answer;
     const attachment = await attach(answer.holder);
     if (attachment) return { held: false, holder: answer.holder, ...attachment };
-    if (Date.now() > end) throw unanswered(folder, answer.holder);
+    if (Date.now() > end) throw folderBusyError(folder, answer.holder);
     await setTimeout(20);
   }
 }
@@ -94,7 +94,7 @@ async function isHeld(record: LockRecord): Promise<boolean> {
   return record.processStart !== undefined || (await listens(record.port));
 }
 
-function unanswered(folder: string, { pid, startedAt, command }: LockRecord): LockkeeperError {
+function folderBusyError(folder: string, { pid, startedAt, command }: LockRecord): LockkeeperError {
   const message = `${folder} is in use by process ${pid} (${command}, since ${startedAt}), which is not responding`;
   return new LockkeeperError({ code: 'STATE_FOLDER', message, hint: 'Stop that process, or use another folder with --state-dir.' });
 }

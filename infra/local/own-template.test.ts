@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { entries } from '../bundle.ts';
+import { awsTiming } from '../constructs/timing.ts';
 import { synthesizeTemplate } from '../template.ts';
-import { awsTiming } from '../timing.ts';
 import { type LocalStack, startLocalStack } from './stack.ts';
 
 let stack: LocalStack | undefined;

@@ -8,10 +8,10 @@ import { type Bus, type BusEvent, createBus } from './events/bus.ts';
 import { createSchedules, type Schedules } from './events/schedules.ts';
 import { createTargets, type Targets } from './events/targets.ts';
 import { recordFailedDeliveries } from './failed-deliveries.ts';
-import { frontDoor } from './http/front-door.ts';
+import { createGateway } from './http/gateway.ts';
 import { type Listening, listenOnLoopback } from './http/loopback.ts';
 import { createRoutes } from './http/routes.ts';
-import { becomeIdle, type IdleOptions, nextDue } from './idle.ts';
+import { type IdleOptions, nextDue, waitUntilIdle } from './idle.ts';
 import { shareProcessEnvironment } from './lambda/environment.ts';
 import { createFunctionHost, type FunctionHost, type RunnerFor } from './lambda/function-host.ts';
 import { isolated } from './lambda/isolated.ts';
@@ -20,7 +20,7 @@ import type { LocalPorts, LocalStackOptions } from './options.ts';
 import { kinds, kindsByType } from './resources/kinds.ts';
 import { createMappings, type Mappings } from './sqs/mappings.ts';
 import { createMachines, type Machines } from './states/machines.ts';
-import { endpointVariables, type Place } from './template/place.ts';
+import { type Endpoints, endpointVariables } from './template/endpoints.ts';
 import { modelOf, type StackModel } from './template/stack-model.ts';
 import { templateSchema } from './template/template.ts';
 import { unsupported } from './template/unsupported.ts';
@@ -83,7 +83,7 @@ interface Running {
   readonly machines: Machines;
   readonly builds: Builds;
   readonly failedReceipts: ReadonlySet<string> | undefined;
-  readonly place: Place;
+  readonly place: Endpoints;
   readonly model: StackModel;
   readonly stop: () => Promise<void>;
 }
@@ -98,7 +98,7 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
   if (options.folder !== undefined) await mkdir(options.folder, { recursive: true, mode: 0o700 });
   const releaseEnvironment = shareProcessEnvironment();
 
-  let place: Place | undefined;
+  let place: Endpoints | undefined;
   let model: StackModel | undefined;
   const find = (reference: string) => model?.find(reference);
   const functions = createFunctionHost(
@@ -122,7 +122,7 @@ export async function startLocalStack(options: LocalStackOptions): Promise<Local
   const path = options.buildPath ?? process.env['PATH'] ?? '';
   const builds = createBuilds(buildProgram({ programs: options.programs ?? {}, s3: () => place?.s3 ?? '', path }), bus, log);
   const emulators = await startEmulators(options, bus, machines, builds);
-  const front = await listenOnLoopback(frontDoor(routes, functions, log), options.ports?.http);
+  const front = await listenOnLoopback(createGateway(routes, functions, log), options.ports?.http);
   const stop = async () => {
     schedules.stop();
     mappings.close();
@@ -190,7 +190,7 @@ function stackOf(running: Running): LocalStack {
       const queues = model.resources.filter(({ type }) => type === 'AWS::SQS::Queue');
       return Object.fromEntries(queues.flatMap(({ id, identity }) => (depths[identity.name] ? [[id, depths[identity.name] as QueueDepth]] : [])));
     },
-    idle: (options) => becomeIdle(running, options),
+    idle: (options) => waitUntilIdle(running, options),
     skipsWaits: running.failedReceipts !== undefined,
     nextDue: (hungBuilds) => nextDue(running, hungBuilds),
     pid: (entry) => functions.pids(entry)[0],

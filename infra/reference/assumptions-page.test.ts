@@ -1,19 +1,19 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assumed, assumptionsIn } from './assumptions-page.ts';
+import { assumptionsIn, readAssumptions } from './assumptions-page.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
 describe('the assumptions of the fake cloud (R1.9)', () => {
   it('are listed for every provider', () => {
     const fakes = globSync('infra/simulator/*/routes.ts', { cwd: root }).sort();
-    expect(assumed().map(({ file }) => file)).toEqual(fakes);
-    expect(assumed().filter(({ assumptions, about }) => assumptions.length < 5 || !/against|based on/.test(about))).toEqual([]);
+    expect(readAssumptions().map(({ file }) => file)).toEqual(fakes);
+    expect(readAssumptions().filter(({ assumptions, about }) => assumptions.length < 5 || !/against|based on/.test(about))).toEqual([]);
   });
 
   it('are numbered consecutively with one letter per provider', () => {
-    const letters = assumed().map(({ assumptions }) => {
+    const letters = readAssumptions().map(({ assumptions }) => {
       const letter = assumptions[0]?.id[0] ?? '';
       expect(assumptions.map(({ id }) => id)).toEqual(assumptions.map((_, at) => `${letter}${at + 1}`));
       return letter;

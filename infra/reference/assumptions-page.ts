@@ -13,7 +13,7 @@ export interface Assumption {
   readonly verified: 'yes' | 'no' | 'in part';
 }
 
-export interface Assumed {
+export interface ProviderAssumptions {
   /** Relative to the repository root. */
   readonly file: string;
   /** The simulated API and the sources used for verification. */
@@ -22,13 +22,13 @@ export interface Assumed {
 }
 
 /** Parses the header comment of each `routes.ts`. @throws Error if an assumption has no verification status. */
-export const assumed = (): readonly Assumed[] =>
+export const readAssumptions = (): readonly ProviderAssumptions[] =>
   globSync('infra/simulator/*/routes.ts', { cwd: root })
     .sort()
     .map((file) => assumptionsIn(file, readFileSync(join(root, file), 'utf8')));
 
 /** @param source begins with a comment: what the fake is, then `- <id> <text>` for each assumption. */
-export function assumptionsIn(file: string, source: string): Assumed {
+export function assumptionsIn(file: string, source: string): ProviderAssumptions {
   const [, comment = ''] = /^\/\*\*([\s\S]*?)\*\//.exec(source) ?? [];
   const lines = comment.split('\n').map((line) => line.replace(/^\s*\*\s?/, '').trim());
   const [about = '', ...entries] = lines.join(' ').split(/\s- (?=[A-Z]\d+\s)/);
@@ -50,7 +50,7 @@ function verdict(file: string, id: string, text: string): Assumption['verified']
 
 /** Generates `infra/simulator/assumptions.md`. */
 export function assumptionsPage(): string {
-  const all = assumed();
+  const all = readAssumptions();
   const counted = (verified: Assumption['verified']) => all.flatMap(({ assumptions }) => assumptions).filter((one) => one.verified === verified).length;
   return page(
     generatedFrom('the header comments of `infra/simulator/*/routes.ts`'),

@@ -53,7 +53,7 @@ function fields(schema: z.ZodType, head: readonly string[]): string | undefined 
 
 function rowsOf({ properties = {}, required = [] }: JsonSchema, above: string): string[][] {
   return Object.entries(properties).flatMap(([name, property]) => [
-    [code(above + name), required.includes(name) ? 'yes' : 'no', takes(property), property.description ?? ''],
+    [code(above + name), required.includes(name) ? 'yes' : 'no', describeType(property), property.description ?? ''],
     ...rowsOf(property, `${above}${name}.`),
   ]);
 }
@@ -68,8 +68,8 @@ function block({ adapter, provider }: Op): string | undefined {
 
 const kinds: Readonly<Record<string, string>> = { string: 'text', object: 'map', array: 'list', integer: 'number' };
 
-function takes(property: JsonSchema): string {
-  if (typeof property.additionalProperties === 'object') return `map of ${takes(property.additionalProperties)}`;
+function describeType(property: JsonSchema): string {
+  if (typeof property.additionalProperties === 'object') return `map of ${describeType(property.additionalProperties)}`;
   const choices = property.anyOf ?? [property];
   const enumeration = choices.flatMap((choice) => choice.enum ?? []);
   if (enumeration.length > 0)

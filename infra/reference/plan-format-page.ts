@@ -92,11 +92,11 @@ export function planFormatPage(registry: OpRegistry): string {
       op.provider !== found[index - 1]?.provider,
     ),
   );
-  refuseLeftOver(
+  rejectUnused(
     ops,
     found.map((op) => `${op.adapter}.${op.name}`),
   );
-  refuseLeftOver(variables, variableNames);
+  rejectUnused(variables, variableNames);
   return page(
     generatedFrom('the plan schema and the ops'),
     '# The plan file',
@@ -114,7 +114,7 @@ export function planFormatPage(registry: OpRegistry): string {
     `## Plan statuses\n\n${planStatuses()}\n\nA \`blocked\` or \`error\` line makes the plan exit with 1. With \`--json\`, \`inputs\` gives the state of each value:\n\n${inputStates()}`,
     `## Apply statuses\n\n${lineStatuses()}`,
     `## Drift\n\nDrift is a difference between live state and the ledger.\n\n${driftKinds()}`,
-    `## Reserved ops\n\nThese are not implemented and fail with \`ADAPTER_UNKNOWN\` or \`OP_UNKNOWN\`: ${later()}.`,
+    `## Reserved ops\n\nThese are not implemented and fail with \`ADAPTER_UNKNOWN\` or \`OP_UNKNOWN\`: ${reservedOpList()}.`,
   );
 }
 
@@ -151,7 +151,7 @@ function valueForms(): string {
   );
 }
 
-const later = (): string =>
+const reservedOpList = (): string =>
   Object.entries(reservedOps)
     .flatMap(([adapter, names]) => names.map((name) => code(`${adapter}.${name}`)))
     .join(', ');
@@ -162,7 +162,7 @@ function described(texts: Readonly<Record<string, string>>, name: string): strin
   throw new Error(`infra/reference/plan-format-page.ts has no description of ${name}`);
 }
 
-function refuseLeftOver(texts: Readonly<Record<string, string>>, names: readonly string[]): void {
+function rejectUnused(texts: Readonly<Record<string, string>>, names: readonly string[]): void {
   const leftOver = Object.keys(texts).filter((name) => !names.includes(name));
   if (leftOver.length > 0) throw new Error(`infra/reference/plan-format-page.ts describes unknown names: ${leftOver.join(', ')}`);
 }

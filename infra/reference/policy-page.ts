@@ -7,7 +7,7 @@ import { code, generatedFrom, keyTable, page, table } from './markdown.ts';
 /** The tag after `yaml` tells the documentation tests that the example is a policy. */
 const yaml = (text: string, kind = 'policy'): string => `\`\`\`yaml ${kind}\n${text.trim()}\n\`\`\``;
 
-const usual = yaml(`
+const defaultPolicy = yaml(`
 version: 1
 plans:
   - { name: main, path: release.plan.yaml }
@@ -19,7 +19,7 @@ environments:
   production: { protected: true, expires: ${defaultExpires} }
 `);
 
-const whole = yaml(`
+const fullExample = yaml(`
 version: 1
 stack: lockkeeper-shop
 plans:
@@ -51,7 +51,7 @@ environments:
 `);
 
 /** The page shows the real parser's errors for this file. */
-const mistaken = `
+const invalidExample = `
 version: 1
 events:
   push: [prodution]
@@ -62,7 +62,7 @@ environments:
 `.trim();
 
 const problems = (): string =>
-  readPolicy(mistaken, 'lockkeeper.yaml')
+  readPolicy(invalidExample, 'lockkeeper.yaml')
     .problems.map(({ code: name, message, at }) => `${at?.file}:${at?.line}:${at?.column} ${name} ${message}`)
     .join('\n');
 
@@ -72,9 +72,9 @@ export function policyPage(): string {
     generatedFrom('the policy schema'),
     '# The policy file',
     '`lockkeeper.yaml`, in the repository root, sets which events run which environments, who approves, and what lines may use. It is always read from the **default branch**, so a pull request cannot change its own policy. Local runs use the last fetched remote default branch, or the local one if there is no remote. Editors can use [`lockkeeper.schema.json`](../lockkeeper.schema.json).',
-    `## Defaults\n\nThe file is optional, and only \`version\` is required. By default, secrets come from \`lockkeeper/<environment>/\`, no \`http\` hosts are allowed, any provider block is allowed, and users with \`maintain\` or \`admin\` approve.\n\n${usual}`,
+    `## Defaults\n\nThe file is optional, and only \`version\` is required. By default, secrets come from \`lockkeeper/<environment>/\`, no \`http\` hosts are allowed, any provider block is allowed, and users with \`maintain\` or \`admin\` approve.\n\n${defaultPolicy}`,
     'An invalid policy, a file misnamed `lockkeeper.yml` or an unreadable default branch is an error. The defaults do not apply then.',
-    `## Example\n\n${whole}`,
+    `## Example\n\n${fullExample}`,
     `## Top-level keys\n\n${keyTable(policyParts.file)}`,
     `## Plans\n\n${keyTable(policyParts.plan)}\n\n\`plans\` replaces the default \`main\` plan. Names and paths must be unique. State is stored by name, so destroy a plan's resources before renaming or removing it.`,
     `## Events\n\n${keyTable(policyParts.events)}\n\nA plan's \`events\` override the top-level ones per event; \`[]\` disables an event. Environments other than \`preview\` and \`production\` need a block under \`environments\`, even an empty one. Pull requests cannot run \`production\`, which would expose its secrets to unreviewed code. Pushes to non-default branches start nothing.`,
@@ -94,7 +94,7 @@ export function policyPage(): string {
     `### Provider blocks\n\nA plan's provider block must contain every key and value of one listed block, recursively. Extra keys are allowed, so \`[{}]\` allows any block. Values are compared literally: list a project by both ID and name if plans use both.`,
     `### Hosts\n\nList the host of each \`base_url\`, with its port if non-default. There are no wildcards. A line whose host cannot be determined is refused.`,
     `### Violations\n\nA violation ends the run with \`POLICY_DENIED\` before any secret is read. The message names the line and the list to change.`,
-    `## Validation errors\n\n${yaml(mistaken, 'mistaken-policy')}\n\nAll errors are reported together:\n\n\`\`\`text\n${problems()}\n\`\`\``,
+    `## Validation errors\n\n${yaml(invalidExample, 'mistaken-policy')}\n\nAll errors are reported together:\n\n\`\`\`text\n${problems()}\n\`\`\``,
     'An invalid policy blocks runs until it is fixed on the default branch. Previews of closed pull requests are still destroyed, unless their lines were protected when last applied and so need approval.',
     'Likely mistakes, such as an environment named `Production` or `protected: false` under `production`, produce the warning `POLICY_DOUBTFUL`.',
     `The file is one UTF-8 YAML 1.2 document of up to ${policyFile.maxBytes / 1024} KiB. Approval requests expire after at most ${code(maxExpires)}.`,

@@ -1,4 +1,4 @@
-export interface Asked {
+export interface TestResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
@@ -7,7 +7,7 @@ export interface Asked {
 }
 
 /** Sends one request with a bearer token. Rejects when the connection breaks. */
-export async function ask(method: string, url: string, body?: unknown, headers: Record<string, string> = {}): Promise<Asked> {
+export async function sendRequest(method: string, url: string, body?: unknown, headers: Record<string, string> = {}): Promise<TestResponse> {
   const sent = body === undefined ? {} : { body: JSON.stringify(body) };
   const answer = await fetch(url, { method, ...sent, headers: { authorization: 'Bearer some-token', 'content-type': 'application/json', ...headers } });
   const text = await answer.text();

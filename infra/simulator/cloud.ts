@@ -1,18 +1,18 @@
-import { faces } from './provider-table.ts';
+import { providerDefinitions } from './provider-table.ts';
 import { demoSeed } from './seed.ts';
-import type { Answer, Incoming } from './wire/answer.ts';
+import { load, save } from './state/file.ts';
+import { type SimContext, type SimState, scene } from './state/world.ts';
 import type { Exchange } from './wire/exchange.ts';
 import type { LoggedRequest } from './wire/log.ts';
+import type { SimRequest, SimResponse } from './wire/message.ts';
 import { route } from './wire/router.ts';
 import type { Provider } from './wire/rule.ts';
-import { emptyRulebook, meet } from './wire/rulebook.ts';
+import { emptyRulebook, matchRules } from './wire/rulebook.ts';
 import type { Backend } from './wire/server.ts';
-import { load, save } from './world/file.ts';
-import { type Scene, scene, type World } from './world/world.ts';
 
 export interface CloudOptions {
   /** Initial state. Defaults to `demoSeed()`. */
-  readonly state?: World;
+  readonly state?: SimState;
   /** Saves the state here after each change. An existing file overrides `state`. */
   readonly file?: string;
   /** The time, in milliseconds since the epoch. */
@@ -24,17 +24,17 @@ export interface CloudOptions {
 }
 
 /** Resumes (true) or drops (false) a held request. */
-type Held = (go: boolean) => void;
+type HeldRequest = (go: boolean) => void;
 
 /** The simulator's state, request log and fault rules. */
 export class Cloud {
   readonly urls: Record<Provider, string> = { neon: '', vercel: '', clerk: '', github: '', rest: '', slack: '' };
   readonly log: LoggedRequest[] = [];
   book = emptyRulebook();
-  held: Held[] = [];
+  held: HeldRequest[] = [];
   /** Called whenever a request is held. */
   watchers: (() => void)[] = [];
-  world: World;
+  world: SimState;
   readonly #options: CloudOptions;
   #open = true;
   #arrivals = 0;
@@ -44,7 +44,7 @@ export class Cloud {
     this.world = (options.file === undefined ? undefined : load(options.file)) ?? structuredClone(options.state) ?? demoSeed();
   }
 
-  scene(): Scene {
+  scene(): SimContext {
     return scene(this.world, (this.#options.now ?? Date.now)(), this.urls);
   }
 
@@ -55,11 +55,11 @@ export class Cloud {
   /** Stops processing and drops held or delayed requests. */
   close(): void {
     this.#open = false;
-    this.letGo(false);
+    this.releaseHeld(false);
   }
 
   /** Resumes or drops all held requests and returns their count. */
-  letGo(on: boolean): number {
+  releaseHeld(on: boolean): number {
     const released = this.held;
     this.held = [];
     for (const go of released) go(on);
@@ -68,20 +68,20 @@ export class Cloud {
 
   /** Forgets rules, logs and held requests. */
   forget(): void {
-    this.letGo(false);
+    this.releaseHeld(false);
     this.log.length = 0;
     this.#arrivals = 0;
     this.book = emptyRulebook();
   }
 
   backend(provider: Provider): Backend {
-    const face = faces[provider];
+    const face = providerDefinitions[provider];
     return {
       provider,
       prefix: face.prefix,
       error: face.error,
       refuse: (request) => face.refuse(request, this.scene()),
-      meet: (method, path) => meet(this.book, provider, method, path),
+      meet: (method, path) => matchRules(this.book, provider, method, path),
       arrive: (method, path, query, body) => this.#arrive(provider, method, path, query, body),
       hangs: ({ method, path }) => this.#options.hung?.(method, path),
       show: (exchange) => this.#options.watch?.(exchange),
@@ -105,8 +105,8 @@ export class Cloud {
     });
   }
 
-  #perform(provider: Provider, request: Incoming): Answer {
-    const { routes, error } = faces[provider];
+  #perform(provider: Provider, request: SimRequest): SimResponse {
+    const { routes, error } = providerDefinitions[provider];
     const found = route(routes, request.method, request.path);
     if (found === undefined) return error(404, `there is no ${request.method} ${request.path}`, 'not_found');
     const before = this.world.source.counter;

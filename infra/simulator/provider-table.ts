@@ -7,24 +7,24 @@ import { neonError } from './neon/errors.ts';
 import { neonRoutes } from './neon/routes.ts';
 import { refuseRest, restError, restRoutes } from './rest/routes.ts';
 import { refuseSlack, slackRefusal, slackRoutes } from './slack/routes.ts';
+import type { SimContext } from './state/world.ts';
 import { vercelError } from './vercel/errors.ts';
 import { vercelRoutes } from './vercel/routes.ts';
-import type { Answer, Incoming } from './wire/answer.ts';
+import type { SimRequest, SimResponse } from './wire/message.ts';
 import type { Routes } from './wire/router.ts';
 import type { Provider } from './wire/rule.ts';
-import type { Scene } from './world/world.ts';
 
-export interface ProviderFace {
+export interface ProviderDefinition {
   /** Base path, stripped before rules, logs and routing. */
   readonly prefix: string;
-  readonly routes: Routes<Scene>;
+  readonly routes: Routes<SimContext>;
   /** The provider's error shape. */
-  error(status: number, message: string, code?: string): Answer;
+  error(status: number, message: string, code?: string): SimResponse;
   /** Returns an authentication error, if any. */
-  refuse(request: Incoming, scene: Scene): Answer | undefined;
+  refuse(request: SimRequest, scene: SimContext): SimResponse | undefined;
 }
 
-export const faces: Readonly<Record<Provider, ProviderFace>> = {
+export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>> = {
   neon: {
     prefix: '/api/v2',
     routes: neonRoutes,
@@ -64,6 +64,6 @@ export const faces: Readonly<Record<Provider, ProviderFace>> = {
 };
 
 /** Accepts any non-empty bearer token. */
-function unlessBearer(refusal: () => Answer) {
-  return (request: Incoming): Answer | undefined => (/^bearer \S+$/i.test(request.headers['authorization'] ?? '') ? undefined : refusal());
+function unlessBearer(refusal: () => SimResponse) {
+  return (request: SimRequest): SimResponse | undefined => (/^bearer \S+$/i.test(request.headers['authorization'] ?? '') ? undefined : refusal());
 }

@@ -1,6 +1,6 @@
 import { emptyRest } from './rest/state.ts';
 import { demoSlack } from './slack/state.ts';
-import type { World } from './world/world.ts';
+import type { SimState } from './state/world.ts';
 
 /** The names and numbers that a seeded cloud has, for plans and tests to refer to. */
 export const demo = {
@@ -25,7 +25,7 @@ export const demo = {
 const born = Date.UTC(2026, 0, 5, 9);
 
 /** A cloud of one repository, one Neon project, one linked Vercel project and one Clerk instance. */
-export function demoSeed(): World {
+export function demoSeed(): SimState {
   return {
     format: 1,
     source: { salt: 'demo', counter: 0, moment: 0 },

@@ -5,10 +5,10 @@
 import { Cloud, type CloudOptions } from './cloud.ts';
 import { type Control, controlOf } from './control/control.ts';
 import { controlServer } from './control/endpoint.ts';
+import type { SimState } from './state/world.ts';
 import { type LoggedRequest, type LoggedWrite, type LogQuery, select, writesOf } from './wire/log.ts';
 import { type Provider, providers } from './wire/rule.ts';
 import { listen, serve } from './wire/server.ts';
-import type { World } from './world/world.ts';
 
 export interface SimOptions extends CloudOptions {
   /** Fixed ports; any free one where none is given. */
@@ -22,7 +22,7 @@ export interface Sim {
   readonly controlUrl: string;
   readonly control: Control;
   /** A copy of everything the cloud holds. */
-  state(): World;
+  state(): SimState;
   /** Write requests in arrival order. */
   writes(query?: LogQuery): LoggedWrite[];
   /** Every request with its body, in the order of arrival. */

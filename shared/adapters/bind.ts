@@ -1,6 +1,7 @@
 import { LockkeeperError } from '../errors/error.ts';
 import type { Binding, BindOp } from '../model/op/bind.ts';
-import type { Connection, CredentialSpec, Op } from '../model/op/op.ts';
+import type { Connection, CredentialSpec } from '../model/op/call.ts';
+import type { Op } from '../model/op/op.ts';
 import type { Clock } from '../ports/clock.ts';
 import { providerHttp } from './http/client.ts';
 import { requireCredential } from './http/credential.ts';

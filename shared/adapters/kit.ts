@@ -3,24 +3,9 @@
 export type { Code } from '../errors/codes.ts';
 export { LockkeeperError, type Problem } from '../errors/error.ts';
 export type { Params, PlanValue, ProviderBlock, ReleaseContext, Scalar } from '../model/config/plan.ts';
-export type {
-  AdoptedLine,
-  Applied,
-  Connection,
-  CredentialSpec,
-  FieldChange,
-  LiveResource,
-  Op,
-  OpCall,
-  OutputSpec,
-  Outputs,
-  Previous,
-  ProviderHttp,
-  ProviderRequest,
-  Reading,
-  Remembered,
-  ResourceChange,
-} from '../model/op/op.ts';
+export type { Connection, CredentialSpec, OpCall, ProviderHttp, ProviderRequest } from '../model/op/call.ts';
+export type { AdoptedLine, Op, OutputSpec } from '../model/op/op.ts';
+export type { Applied, FieldChange, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from '../model/op/resource.ts';
 export { fieldHashes, isValue, type Resolved, type ResolvedParams, type Side, sideOf, type Value } from '../model/op/value.ts';
 export { scalar, templated, value } from '../plan/value-forms.ts';
 export { path } from './http/path.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { answer, askedRun, principalOf, putPolicy, throughAws } from '../../test/support/ports/people.ts';
-import { openWorkbench, repository, type Workbench } from '../../test/support/ports/workbench.ts';
+import { answer, principalOf, putPolicy, runAwaitingApproval, throughAws } from '../../test/support/harness/approvals.ts';
+import { createHarness, type Harness, repository } from '../../test/support/harness/harness.ts';
 import type { Person } from '../model/approval/decision.ts';
 import { type ApprovalChannel, approvalChannels } from '../model/config/policy.ts';
 import { approvalRequestOf, type Run } from '../model/run/run.ts';
@@ -20,11 +20,11 @@ const approvers = [
 const policyText = (production: object, others: object = {}): string =>
   JSON.stringify({ version: 1, environments: { production: { approvers, ...production }, ...others } });
 
-async function pending(production: object): Promise<{ bench: Workbench; run: Run }> {
-  const bench = openWorkbench('deployed');
-  putPolicy(bench, policyText(production));
-  bench.code.people.set('ada', 'write').set('bob', 'write');
-  return { bench, run: await askedRun(bench, [{ id: 'a', things: { x: '1' } }]) };
+async function pending(production: object): Promise<{ harness: Harness; run: Run }> {
+  const harness = createHarness('deployed');
+  putPolicy(harness, policyText(production));
+  harness.code.people.set('ada', 'write').set('bob', 'write');
+  return { harness, run: await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]) };
 }
 
 const ada: Record<ApprovalChannel, Person> = {
@@ -36,47 +36,52 @@ const ada: Record<ApprovalChannel, Person> = {
 };
 const webhook = { format: 4, repository, sender: { login: 'ada', type: 'User' } } as const;
 
-async function press(bench: Workbench, run: Run, verb: 'approve' | 'reject'): Promise<Run> {
+async function press(harness: Harness, run: Run, verb: 'approve' | 'reject'): Promise<Run> {
   const { digest, q } = approvalRequestOf(run);
   const pressed = { verb, digest: digest.slice(0, 12), question: approvalRequestTag({ run: run.id, q }) };
-  await bench.happens({ ...webhook, event: 'check_run', action: 'requested_action', check: { sha: run.commit, externalId: run.id, id: 1, pressed } });
-  return bench.quiet().then(() => bench.run(run.id));
+  await harness.happens({ ...webhook, event: 'check_run', action: 'requested_action', check: { sha: run.commit, externalId: run.id, id: 1, pressed } });
+  return harness.quiet().then(() => harness.run(run.id));
 }
 
-async function approveByComment(bench: Workbench, run: Run): Promise<Run> {
+async function approveByComment(harness: Harness, run: Run): Promise<Run> {
   const { digest } = approvalRequestOf(run);
-  bench.code.merged.set(run.commit, 7);
-  bench.code.written.set(1, { login: 'ada', body: `/lockkeeper approve ${digest}` });
-  await bench.happens({ ...webhook, event: 'issue_comment', action: 'created', comment: { pullRequest: 7, id: 1, answered: { verdict: 'approve', digest } } });
-  return bench.quiet().then(() => bench.run(run.id));
+  harness.code.merged.set(run.commit, 7);
+  harness.code.written.set(1, { login: 'ada', body: `/lockkeeper approve ${digest}` });
+  await harness.happens({
+    ...webhook,
+    event: 'issue_comment',
+    action: 'created',
+    comment: { pullRequest: 7, id: 1, answered: { verdict: 'approve', digest } },
+  });
+  return harness.quiet().then(() => harness.run(run.id));
 }
 
 describe('approval_channels', () => {
   it.each(approvalChannels)('[%s] counts that channel and no other', async (allowed) => {
-    const { bench, run } = await pending({ approval_channels: [allowed] });
-    for (const other of approvalChannels.filter((one) => one !== allowed)) expect((await answer(bench, run, 'approve', ada[other])).phase).toBe('awaiting');
-    expect((await answer(bench, run, 'approve', ada[allowed])).outcome).toBe('complete');
+    const { harness, run } = await pending({ approval_channels: [allowed] });
+    for (const other of approvalChannels.filter((one) => one !== allowed)) expect((await answer(harness, run, 'approve', ada[other])).phase).toBe('awaiting');
+    expect((await answer(harness, run, 'approve', ada[allowed])).outcome).toBe('complete');
   });
 
   it.each(['approve', 'reject'] as const)('ignores the check button %s, and then accepts a comment [SEC-86]', async (verb) => {
-    const { bench, run } = await pending({ approval_channels: ['comment'] });
-    expect((await press(bench, run, verb)).phase).toBe('awaiting');
-    expect((await approveByComment(bench, run)).outcome).toBe('complete');
+    const { harness, run } = await pending({ approval_channels: ['comment'] });
+    expect((await press(harness, run, verb)).phase).toBe('awaiting');
+    expect((await approveByComment(harness, run)).outcome).toBe('complete');
   });
 
   it('does not let a refused button replace a valid approval', async () => {
-    const { bench, run } = await pending({ approval_channels: ['comment', 'aws'], required: 2 });
-    await approveByComment(bench, run);
-    await press(bench, run, 'reject');
-    expect((await answer(bench, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
+    const { harness, run } = await pending({ approval_channels: ['comment', 'aws'], required: 2 });
+    await approveByComment(harness, run);
+    await press(harness, run, 'reject');
+    expect((await answer(harness, run, 'approve', throughAws('bob'))).outcome).toBe('complete');
   });
 
   it('applies to a pending approval without changing its digest', async () => {
-    const { bench, run } = await pending({ required: 2 });
-    await press(bench, run, 'approve');
-    putPolicy(bench, policyText({ required: 2, approval_channels: ['aws'] }));
-    expect(await answer(bench, run, 'approve', throughAws('bob'))).toMatchObject({ question: run.question, approvals: { by: ['bob'] } });
-    expect((await answer(bench, run, 'approve', ada.aws)).outcome).toBe('complete');
+    const { harness, run } = await pending({ required: 2 });
+    await press(harness, run, 'approve');
+    putPolicy(harness, policyText({ required: 2, approval_channels: ['aws'] }));
+    expect(await answer(harness, run, 'approve', throughAws('bob'))).toMatchObject({ question: run.question, approvals: { by: ['bob'] } });
+    expect((await answer(harness, run, 'approve', ada.aws)).outcome).toBe('complete');
   });
 
   it('counts an older GitHub decision only where both GitHub channels are allowed', () => {
@@ -92,8 +97,8 @@ describe('approval_channels', () => {
 
   it('offers only the allowed channels, and refuses a dashboard request before it starts a run', async () => {
     const limit = { approval_channels: ['comment'] };
-    const { bench, run } = await pending(limit);
-    const report = await readCurrentReport(bench.world(), run);
+    const { harness, run } = await pending(limit);
+    const report = await readCurrentReport(harness.world(), run);
     expect(checkActions(report)).toEqual([]);
     expect(JSON.stringify(openCard(report, { id: 'card', asked: { ...approvalRequestOf(run), run: run.id, repository: repository.id } }))).not.toContain(
       buttonIds.approve,
@@ -101,7 +106,7 @@ describe('approval_channels', () => {
     const text = approvalSection(report, 'check').items.join('\n');
     expect(text).toContain('/lockkeeper approve');
     expect(text).not.toMatch(/--stack|\*\*Approve\*\*/);
-    const refusal = await authorizeRequester(bench.world(), policyFrom(policyText(limit)), { ...run, protects: ['production'] }, 'ada');
+    const refusal = await authorizeRequester(harness.world(), policyFrom(policyText(limit)), { ...run, protects: ['production'] }, 'ada');
     expect(refusal?.message).toContain('does not allow the channel dashboard. Use: comment.');
   });
 
@@ -123,11 +128,11 @@ describe('session names', () => {
 
   it.each([shared, 'federated-user/*'])('cannot make one user count twice as %s [SEC-100]', async (pattern) => {
     const production = { approvers: mapped(pattern), required: 2 };
-    const { bench, run } = await pending(production);
+    const { harness, run } = await pending(production);
     for (const person of [throughAws('bob', arn(pattern, 'bob')), throughAws('ada', arn(pattern, 'ada')), ada.comment])
-      expect((await answer(bench, run, 'approve', person)).phase).toBe('awaiting');
+      expect((await answer(harness, run, 'approve', person)).phase).toBe('awaiting');
     expect(readPolicy(policyText(production), 'lockkeeper.yaml').warnings).toHaveLength(2);
-    expect((await answer(bench, run, 'reject', throughAws('bob', arn(pattern, 'bob')))).outcome).toBe('rejected');
+    expect((await answer(harness, run, 'reject', throughAws('bob', arn(pattern, 'bob')))).outcome).toBe('rejected');
   });
 
   it.each([
@@ -136,14 +141,14 @@ describe('session names', () => {
     ['each person has a role', 'assumed-role/*/laptop', {}],
   ])('count where %s', async (_, pattern, more) => {
     const production = { approvers: mapped(pattern, more), required: 2 };
-    const { bench, run } = await pending(production);
-    await answer(bench, run, 'approve', throughAws('ada', arn(pattern, 'ada')));
-    expect((await answer(bench, run, 'approve', throughAws('bob', arn(pattern, 'bob')))).outcome).toBe('complete');
+    const { harness, run } = await pending(production);
+    await answer(harness, run, 'approve', throughAws('ada', arn(pattern, 'ada')));
+    expect((await answer(harness, run, 'approve', throughAws('bob', arn(pattern, 'bob')))).outcome).toBe('complete');
     expect(readPolicy(policyText(production), 'lockkeeper.yaml').warnings).toEqual([]);
   });
 
   it('of a shared role count where one approval is enough [SEC-101]', async () => {
-    const { bench, run } = await pending({ approvers: mapped(shared) });
-    expect((await answer(bench, run, 'approve', throughAws('ada', arn(shared, 'ada')))).outcome).toBe('complete');
+    const { harness, run } = await pending({ approvers: mapped(shared) });
+    expect((await answer(harness, run, 'approve', throughAws('ada', arn(shared, 'ada')))).outcome).toBe('complete');
   });
 });

@@ -12,7 +12,7 @@ const permissions = new Map<string, Permission>([
   ['kim', 'admin'],
 ]);
 
-const electorate = (more: Partial<EligibleApprovers> = {}): EligibleApprovers => ({
+const eligibleApprovers = (more: Partial<EligibleApprovers> = {}): EligibleApprovers => ({
   stack: 'deployed',
   approvers: [undefined],
   required: 1,
@@ -99,12 +99,12 @@ const codeOf = (who: Person, verdict: Decision['verdict'], among: EligibleApprov
 
 describe('approver eligibility [SEC-87] [SEC-109]', () => {
   test.each(Object.entries(rows))('%s', (_, { who, among, approve, reject }) => {
-    expect(codeOf(who, 'approve', electorate(among))).toBe(approve);
-    expect(codeOf(who, 'reject', electorate(among))).toBe(reject ?? approve);
+    expect(codeOf(who, 'approve', eligibleApprovers(among))).toBe(approve);
+    expect(codeOf(who, 'reject', eligibleApprovers(among))).toBe(reject ?? approve);
   });
 
   test('a refusal lists the approvers', () => {
-    const standing = checkEligibility(person('Mona'), 'approve', electorate({ approvers: [listed('ada', 'bob')] }));
+    const standing = checkEligibility(person('Mona'), 'approve', eligibleApprovers({ approvers: [listed('ada', 'bob')] }));
     expect(standing).toMatchObject({ why: 'Mona is not an approver. Approvers: ada, bob.' });
   });
 });
@@ -123,18 +123,18 @@ describe('evaluateDecisions', () => {
     ['answers that do not count', strangers, undefined],
     ['an approval among rejections that do not count', [...strangers, yes], 'approve'],
   ] as const)('%s', (_, decisions, verdict) => {
-    expect(evaluateDecisions(decisions, electorate()).verdict).toBe(verdict);
+    expect(evaluateDecisions(decisions, eligibleApprovers()).verdict).toBe(verdict);
   });
 
   test('counts a user once across channels [MUT-7]', () => {
     const twice = [yes, by(onGithub('ADA'), 'approve')];
-    expect(evaluateDecisions(twice, electorate({ required: 2 }))).toMatchObject({ approvals: { by: ['ADA'], required: 2 } });
-    expect(evaluateDecisions(twice, electorate({ required: 2 })).verdict).toBeUndefined();
-    expect(evaluateDecisions([...twice, by(person('Mona'), 'approve')], electorate({ required: 2 })).verdict).toBe('approve');
+    expect(evaluateDecisions(twice, eligibleApprovers({ required: 2 }))).toMatchObject({ approvals: { by: ['ADA'], required: 2 } });
+    expect(evaluateDecisions(twice, eligibleApprovers({ required: 2 })).verdict).toBeUndefined();
+    expect(evaluateDecisions([...twice, by(person('Mona'), 'approve')], eligibleApprovers({ required: 2 })).verdict).toBe('approve');
   });
 
   test('reports ignored decisions with a reason', () => {
-    const { counted, ignored } = evaluateDecisions([...strangers, yes], electorate());
+    const { counted, ignored } = evaluateDecisions([...strangers, yes], eligibleApprovers());
     expect(counted).toEqual([yes]);
     expect(ignored.map(({ decision, code }) => [decision.person.name, code])).toEqual([
       ['bob', 'NOT_AN_APPROVER'],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { disagreements } from '../../test/support/ports/agreement.ts';
-import { openWorkbench, type Workbench } from '../../test/support/ports/workbench.ts';
+import { createHarness, type Harness } from '../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../test/support/invariants/consistency.ts';
 import { sweep } from './sweep.ts';
 
 const chain = [
@@ -9,55 +9,55 @@ const chain = [
 ];
 
 /** Drops all queued messages. */
-function loseMessages(bench: Workbench): number {
+function loseMessages(harness: Harness): number {
   let lost = 0;
-  while (bench.queues.take()) lost += 1;
+  while (harness.queues.take()) lost += 1;
   return lost;
 }
 
-async function opened(): Promise<{ bench: Workbench; id: string }> {
-  const bench = openWorkbench();
-  bench.pull(7, 'one', chain);
-  return { bench, id: await bench.event('opened', 7, 'one') };
+async function opened(): Promise<{ harness: Harness; id: string }> {
+  const harness = createHarness();
+  harness.pull(7, 'one', chain);
+  return { harness, id: await harness.event('opened', 7, 'one') };
 }
 
 test('wakes an inbound event that was recorded but never queued (P2, P6)', async () => {
-  const { bench, id } = await opened();
-  expect(loseMessages(bench)).toBe(1);
-  await bench.sweep();
-  expect((await bench.run(id)).outcome).toBe('complete');
+  const { harness, id } = await opened();
+  expect(loseMessages(harness)).toBe(1);
+  await harness.sweep();
+  expect((await harness.run(id)).outcome).toBe('complete');
 });
 
 test.each(Array.from({ length: 8 }, (_, at) => at))('a run goes on although every message was lost after %i deliveries (I11)', async (deliveries) => {
-  const { bench, id } = await opened();
+  const { harness, id } = await opened();
   for (let at = 0; at < deliveries; at += 1) {
-    const next = bench.queues.take();
-    if (next) await bench.deliver(next);
+    const next = harness.queues.take();
+    if (next) await harness.deliver(next);
   }
-  loseMessages(bench);
-  for (let times = 0; times < 3; times += 1) await bench.sweep();
-  expect((await bench.run(id)).outcome).toBe('complete');
-  expect(disagreements(bench)).toEqual([]);
+  loseMessages(harness);
+  for (let times = 0; times < 3; times += 1) await harness.sweep();
+  expect((await harness.run(id)).outcome).toBe('complete');
+  expect(consistencyViolations(harness)).toEqual([]);
 });
 
 test('unblocks the dependents of a finished line', async () => {
-  const { bench, id } = await opened();
+  const { harness, id } = await opened();
   const tail = (call: { op: string; change?: object }) => call.op === 'write' && 'drop' in (call.change ?? {});
-  bench.memory.faults.fail(tail, new Error('died in its tail'), 5);
-  for (let next = bench.queues.take(); next && bench.provider.writes.length === 0; next = bench.queues.take()) await bench.deliver(next);
-  bench.memory.faults.clear();
-  loseMessages(bench);
-  for (let times = 0; times < 3; times += 1) await bench.sweep();
-  expect((await bench.run(id)).outcome).toBe('complete');
+  harness.memory.faults.fail(tail, new Error('died in its tail'), 5);
+  for (let next = harness.queues.take(); next && harness.provider.writes.length === 0; next = harness.queues.take()) await harness.deliver(next);
+  harness.memory.faults.clear();
+  loseMessages(harness);
+  for (let times = 0; times < 3; times += 1) await harness.sweep();
+  expect((await harness.run(id)).outcome).toBe('complete');
 });
 
 test('the sweep writes nothing and does not wake recent or idle runs', async () => {
-  const { bench } = await opened();
-  await bench.quiet();
-  const items = bench.memory.items();
-  const world = bench.world();
+  const { harness } = await opened();
+  await harness.quiet();
+  const items = harness.memory.items();
+  const world = harness.world();
   expect(await sweep(world)).toEqual({ still: 0, due: 0, parked: 0 });
-  bench.clock.advance(3_600_000);
+  harness.clock.advance(3_600_000);
   expect(await sweep(world)).toEqual({ still: 0, due: 0, parked: 0 });
-  expect(bench.memory.items()).toEqual(items);
+  expect(harness.memory.items()).toEqual(items);
 });

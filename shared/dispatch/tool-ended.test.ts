@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { createHarness } from '../../test/support/harness/harness.ts';
 import type { Queued } from '../../test/support/ports/memory-queues.ts';
-import { stackKeys } from '../../test/support/ports/stack-keys.ts';
-import { openWorkbench } from '../../test/support/ports/workbench.ts';
+import { stackKeys } from '../../test/support/ports/test-keys.ts';
 import { tokenVariable } from '../iac/jobs/job-environment.ts';
 import { createToolToken } from '../iac/jobs/tool-token.ts';
 
@@ -14,31 +14,31 @@ const ended = (token: string): Queued => ({
 
 /** A run with two queued lines. */
 async function applying() {
-  const bench = openWorkbench();
-  bench.pull(1, 'one', [
+  const harness = createHarness();
+  harness.pull(1, 'one', [
     { id: 'first', things: { first: '1' } },
     { id: 'second', things: { second: '1' }, depends_on: ['first'] },
   ]);
-  const run = await bench.event('opened', 1, 'one');
-  for (let taken = bench.queues.take('control'); taken; taken = bench.queues.take('control')) await bench.deliver(taken);
-  return { bench, run, lines: () => bench.queues.sent.flatMap((one) => (one.queue === 'lines' ? [one.message] : [])) };
+  const run = await harness.event('opened', 1, 'one');
+  for (let taken = harness.queues.take('control'); taken; taken = harness.queues.take('control')) await harness.deliver(taken);
+  return { harness, run, lines: () => harness.queues.sent.flatMap((one) => (one.queue === 'lines' ? [one.message] : [])) };
 }
 
 test('the end of a tool job queues its line immediately', async () => {
-  const { bench, run, lines } = await applying();
+  const { harness, run, lines } = await applying();
   const before = lines().length;
-  const { round, phase } = await bench.run(run);
-  await bench.deliver(ended(createToolToken(run, 1, nonce)));
+  const { round, phase } = await harness.run(run);
+  await harness.deliver(ended(createToolToken(run, 1, nonce)));
   expect(lines().slice(before)).toEqual([{ format: 1, run, round, phase, line: 'second', group: '7101' }]);
 });
 
 test('ignores events for unknown runs, unknown lines and finished runs', async () => {
-  const { bench, run, lines } = await applying();
+  const { harness, run, lines } = await applying();
   const before = lines().length;
-  for (const token of ['', 'no token', createToolToken('01UNKNOWN', 0, nonce), createToolToken(run, 7, nonce)]) await bench.deliver(ended(token));
+  for (const token of ['', 'no token', createToolToken('01UNKNOWN', 0, nonce), createToolToken(run, 7, nonce)]) await harness.deliver(ended(token));
   expect(lines().length).toBe(before);
-  await bench.quiet();
+  await harness.quiet();
   const after = lines().length;
-  await bench.deliver(ended(createToolToken(run, 0, nonce)));
+  await harness.deliver(ended(createToolToken(run, 0, nonce)));
   expect(lines().length).toBe(after);
 });

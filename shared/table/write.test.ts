@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { Effect } from '../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../test/support/ports/counting-ids.ts';
-import type { Effect } from '../../test/support/ports/faults.ts';
 import { memoryTable, written } from '../../test/support/ports/memory-table.ts';
 import { absent, always, equal, present } from '../ports/condition.ts';
 import { ResponseLost } from '../ports/table.ts';
@@ -8,7 +8,7 @@ import { write } from './write.ts';
 
 const key = { pk: 'P', sk: 'S' };
 
-function bench() {
+function harness() {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds('w') };
   const other = { table: memory.table, ids: countingIds('o') };
@@ -20,16 +20,16 @@ describe('a conditional write recognizes itself by its writeId (P4)', () => {
     ['after its effect', 'done'],
     ['before its effect', 'never'],
   ])('when its response is lost %s', async (_when, effect) => {
-    const { memory, writer, peek } = bench();
-    memory.faults.loseAnswer(written('P'), effect);
+    const { memory, writer, peek } = harness();
+    memory.faults.loseResponse(written('P'), effect);
     const result = await write(writer, key, { put: { a: 1 } }, absent);
     expect(result).toMatchObject({ won: true });
     expect(peek()).toMatchObject({ a: 1, writeId: result.won ? result.writeId : '' });
   });
 
   test('when the first attempt lands between the read and the retry', async () => {
-    const { memory, writer, peek } = bench();
-    memory.faults.loseAnswer(written('P'), 'late');
+    const { memory, writer, peek } = harness();
+    memory.faults.loseResponse(written('P'), 'late');
     let writes = 0;
     memory.faults.before(
       (call) => call.op === 'write' && ++writes === 2,
@@ -41,8 +41,8 @@ describe('a conditional write recognizes itself by its writeId (P4)', () => {
   });
 
   test('when the first attempt lands after the retry and is rejected', async () => {
-    const { memory, writer, other, peek } = bench();
-    memory.faults.loseAnswer(written('P'), 'late');
+    const { memory, writer, other, peek } = harness();
+    memory.faults.loseResponse(written('P'), 'late');
     expect(await write(writer, key, { put: { a: 1 } }, absent)).toMatchObject({ won: true });
     await write(other, key, { set: { a: 2 } }, present);
     memory.faults.landLate();
@@ -51,15 +51,15 @@ describe('a conditional write recognizes itself by its writeId (P4)', () => {
 });
 
 test('a failed condition returns the current item', async () => {
-  const { writer, other } = bench();
+  const { writer, other } = harness();
   await write(other, key, { put: { from: 'other' } }, absent);
   expect(await write(writer, key, { put: { from: 'us' } }, absent)).toMatchObject({ won: false, found: { from: 'other' } });
 });
 
 test('a lost write that was then overwritten does not count as won', async () => {
-  const { memory, writer, other, peek } = bench();
+  const { memory, writer, other, peek } = harness();
   await write(other, key, { put: { version: 'one', from: 'start' } }, absent);
-  memory.faults.loseAnswer(written('P'));
+  memory.faults.loseResponse(written('P'));
   memory.faults.before(
     (call) => call.op === 'get',
     () => memory.table.write(key, { set: { version: 'three', writeId: 'three', from: 'other' } }, always),
@@ -70,9 +70,9 @@ test('a lost write that was then overwritten does not count as won', async () =>
 });
 
 test('a write is recognized by its version after a set update', async () => {
-  const { memory, writer, other } = bench();
+  const { memory, writer, other } = harness();
   await write(other, key, { put: { version: 'one' } }, absent);
-  memory.faults.loseAnswer(written('P'));
+  memory.faults.loseResponse(written('P'));
   memory.faults.before(
     (call) => call.op === 'get',
     () => write(other, key, { add: { notes: ['came in between'] } }, present),
@@ -83,27 +83,27 @@ test('a write is recognized by its version after a set update', async () => {
 });
 
 test.each<Effect>(['done', 'never'])('a delete with a lost response (%s) succeeds if the item is gone', async (effect) => {
-  const { memory, writer, other, peek } = bench();
+  const { memory, writer, other, peek } = harness();
   await write(other, key, { put: { a: 1 } }, absent);
-  memory.faults.loseAnswer(written('P'), effect);
+  memory.faults.loseResponse(written('P'), effect);
   expect(await write(writer, key, { delete: true }, present)).toMatchObject({ won: true });
   expect(peek()).toBeUndefined();
 });
 
 test('throws after two lost responses', async () => {
-  const { memory, writer } = bench();
-  memory.faults.loseAnswer(written('P'), 'never', 2);
+  const { memory, writer } = harness();
+  memory.faults.loseResponse(written('P'), 'never', 2);
   await expect(write(writer, key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
 });
 
 test('returns the replaced item', async () => {
-  const { writer, other } = bench();
+  const { writer, other } = harness();
   await write(other, key, { put: { a: 1 } }, absent);
   expect(await write(writer, key, { set: { a: 2 } }, present)).toMatchObject({ won: true, before: { a: 1 } });
 });
 
 test('an update with `present` does not create an item', async () => {
-  const { writer, peek } = bench();
+  const { writer, peek } = harness();
   expect(await write(writer, key, { drop: { after: ['x'] } }, present)).toMatchObject({ won: false, found: undefined });
   expect(peek()).toBeUndefined();
 });

@@ -3,8 +3,8 @@ import { lineJob } from '../../functions/line-worker/job.ts';
 import { controlJob } from '../../functions/run-controller/job.ts';
 import type { Ports, Timing } from '../../shared/runtime/ports.ts';
 import { playOut, simulatedWaits, type Waits } from '../performance/bench/domain/simulated-time.ts';
-import { type Jobs, post } from '../support/house/mail.ts';
-import type { Workbench } from '../support/ports/workbench.ts';
+import type { Harness } from '../support/harness/harness.ts';
+import { createPoller, type Jobs } from '../support/harness/poller.ts';
 
 /** The timeouts of a deployed installation. */
 export const timing: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
@@ -14,9 +14,9 @@ export const awsError = (name: string, message: string, httpStatusCode = 400): E
   Object.assign(new Error(message), { name, $metadata: { httpStatusCode } });
 
 /** The three queue handlers on a workbench. `change` replaces ports of one function, as its IAM role could. */
-export function jobsOf(bench: Workbench, change: (of: keyof Jobs, world: Ports) => Partial<Ports> = () => ({})): Jobs {
+export function jobsOf(harness: Harness, change: (of: keyof Jobs, world: Ports) => Partial<Ports> = () => ({})): Jobs {
   const open = (of: keyof Jobs): Ports => {
-    const world = bench.world();
+    const world = harness.world();
     return { ...world, ...change(of, world) };
   };
   return {
@@ -42,8 +42,8 @@ export function jobsOf(bench: Workbench, change: (of: keyof Jobs, world: Ports) 
 }
 
 /** Delivers every message in simulated time, with the template's concurrency and visibility time-out. Returns the simulated seconds. */
-export async function drain(bench: Workbench, jobs: Jobs = jobsOf(bench), waits: Waits = simulatedWaits(bench.clock.now)): Promise<number> {
-  const start = bench.clock.now();
-  await playOut({ ...bench, deliver: post(bench.queues, bench.clock, jobs, 600).deliver }, waits, { control: 10, lines: 50 });
-  return (bench.clock.now() - start) / 1000;
+export async function drain(harness: Harness, jobs: Jobs = jobsOf(harness), waits: Waits = simulatedWaits(harness.clock.now)): Promise<number> {
+  const start = harness.clock.now();
+  await playOut({ ...harness, deliver: createPoller(harness.queues, harness.clock, jobs, 600).deliver }, waits, { control: 10, lines: 50 });
+  return (harness.clock.now() - start) / 1000;
 }

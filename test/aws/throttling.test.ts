@@ -15,8 +15,8 @@ import { itemRegistry } from '../performance/bench/domain/item-op.ts';
 import { itemProvider } from '../performance/bench/domain/item-provider.ts';
 import { linesOf } from '../performance/bench/domain/runs.ts';
 import { simulatedWaits } from '../performance/bench/domain/simulated-time.ts';
+import { createHarness, type Harness } from '../support/harness/harness.ts';
 import { manualClock } from '../support/ports/manual-clock.ts';
-import { openWorkbench, type Workbench } from '../support/ports/workbench.ts';
 import { awsError, drain, jobsOf, timing } from './deployed-bench.ts';
 
 const throttle = awsError('ThrottlingException', 'Throughput exceeded');
@@ -46,17 +46,17 @@ test('a 1,000-line run completes against a table that throttles at the partition
   let draws = 0;
   const random = vi.spyOn(Math, 'random').mockImplementation(() => (++draws * 0.618) % 1);
   onTestFinished(() => random.mockRestore());
-  const now = (): number => bench.clock.now();
+  const now = (): number => harness.clock.now();
   const waits = simulatedWaits(now);
   const provider = itemProvider({ now }, async () => undefined);
-  const bench: Workbench = openWorkbench('deployed', { timing, registry: itemRegistry, provider: provider.http });
+  const harness: Harness = createHarness('deployed', { timing, registry: itemRegistry, provider: provider.http });
   const admits = partitionLimit(now);
   let throttled = 0;
   // The product's DynamoDB port retries against this client; the table in memory then stores what was admitted.
   const write: Table['write'] = async (key, change, when) => {
     const send = async (): Promise<object> => {
       await waits.wait(8);
-      if (admits(key.pk, JSON.stringify([bench.memory.peek(key.pk, key.sk), change]).length)) return {};
+      if (admits(key.pk, JSON.stringify([harness.memory.peek(key.pk, key.sk), change]).length)) return {};
       throttled += 1;
       throw throttle;
     };
@@ -66,25 +66,25 @@ test('a 1,000-line run completes against a table that throttles at the partition
       change,
       when,
     );
-    return bench.memory.table.write(key, change, when);
+    return harness.memory.table.write(key, change, when);
   };
-  bench.pull(
+  harness.pull(
     7,
     'one',
-    linesOf('large', 1000).map((line) => ({ adapter: 'bench', op: 'item', ...line })),
+    linesOf('large', 1000).map((line) => ({ adapter: 'harness', op: 'item', ...line })),
   );
-  const id = await bench.event('opened', 7, 'one');
+  const id = await harness.event('opened', 7, 'one');
 
   const seconds = await drain(
-    bench,
-    jobsOf(bench, (_of, { table }) => ({ table: { ...table, write } })),
+    harness,
+    jobsOf(harness, (_of, { table }) => ({ table: { ...table, write } })),
     waits,
   );
 
-  expect(Object.values(await bench.statuses(id))).toEqual(Array(1000).fill('applied'));
-  expect(await bench.run(id)).toMatchObject({ outcome: 'complete' });
+  expect(Object.values(await harness.statuses(id))).toEqual(Array(1000).fill('applied'));
+  expect(await harness.run(id)).toMatchObject({ outcome: 'complete' });
   expect(throttled).toBeGreaterThan(100);
-  expect(bench.logged.filter(({ level }) => level === 'error')).toEqual([]);
+  expect(harness.logged.filter(({ level }) => level === 'error')).toEqual([]);
   expect(seconds).toBeLessThan(60);
 });
 
@@ -93,18 +93,18 @@ test.each([
   ['lines', 'claim'],
   ['lines', 'ledger'],
 ])('a minute of throttling in the %s job (%s writes) is logged and delays the run by less than the visibility time-out', async (job, writes) => {
-  const bench = openWorkbench('deployed', { timing });
-  bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
-  const id = await bench.event('opened', 7, 'one');
-  const until = bench.clock.now() + 60_000;
-  const jobs = jobsOf(bench, (of, { table }) => {
+  const harness = createHarness('deployed', { timing });
+  harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+  const id = await harness.event('opened', 7, 'one');
+  const until = harness.clock.now() + 60_000;
+  const jobs = jobsOf(harness, (of, { table }) => {
     const write: Table['write'] = async (key, ...rest) => {
-      if (of === job && bench.clock.now() < until && key.pk.startsWith('RUN#') === (writes !== 'ledger')) throw awsRequestError('writing', throttle);
+      if (of === job && harness.clock.now() < until && key.pk.startsWith('RUN#') === (writes !== 'ledger')) throw awsRequestError('writing', throttle);
       return table.write(key, ...rest);
     };
     return { table: { ...table, write } };
   });
-  expect(await drain(bench, jobs)).toBeLessThan(200);
-  expect(await bench.run(id)).toMatchObject({ outcome: 'complete' });
-  expect(bench.logged.find(({ message }) => message.startsWith('a job failed'))?.fields?.['why']).toContain('ThrottlingException');
+  expect(await drain(harness, jobs)).toBeLessThan(200);
+  expect(await harness.run(id)).toMatchObject({ outcome: 'complete' });
+  expect(harness.logged.find(({ message }) => message.startsWith('a job failed'))?.fields?.['why']).toContain('ThrottlingException');
 });

@@ -11,10 +11,10 @@ import { tokenVariable } from '../../shared/iac/jobs/job-environment.ts';
 import { codebuild } from '../../shared/platform/aws/aws-clients.ts';
 import { codebuildRunner } from '../../shared/platform/aws/codebuild-runner.ts';
 import { readLedgerLine } from '../../shared/store/ledger/ledger-line.ts';
+import { putPolicy } from '../support/harness/approvals.ts';
+import { scopeOf } from '../support/harness/harness.ts';
+import { createStackHarness, stackLine, stacksPolicy } from '../support/harness/stacks.ts';
 import { toolFailed } from '../support/ports/fake-stacks.ts';
-import { putPolicy } from '../support/ports/people.ts';
-import { openStackBench, stackLine, stacksPolicy } from '../support/ports/stack-bench.ts';
-import { scopeOf } from '../support/ports/workbench.ts';
 import { emulated } from './endpoints.ts';
 
 const minute = 60_000;
@@ -27,15 +27,15 @@ interface Account extends Partial<BuildLimits> {
 }
 
 async function account({ exitCode, onStart, ...limits }: Account) {
-  const stacks = openStackBench();
-  const { bench, runner } = stacks;
+  const stacks = createStackHarness();
+  const { harness, runner } = stacks;
   const program: BuildProgram = (_entry, variables) => {
     const { promise: ended, resolve } = Promise.withResolvers<number | null>();
     if (exitCode !== undefined) resolve(exitCode);
     else runner.spawn(String(variables['CODEBUILD_BUILD_ID']), { token: String(variables[tokenVariable]), purpose: 'apply', timeoutMs: 480 * minute });
-    return { pid: undefined, ended, ask: () => resolve(0), kill: () => resolve(null) };
+    return { pid: undefined, ended, terminate: () => resolve(0), kill: () => resolve(null) };
   };
-  const builds = createBuilds(program, { put: () => 'unused', stamped: () => ({}) as BusEvent }, () => undefined, bench.clock.now);
+  const builds = createBuilds(program, { put: () => 'unused', stamped: () => ({}) as BusEvent }, () => undefined, harness.clock.now);
   builds.add({ name: 'tools', entry: 'job', variables: {}, timeoutMinutes: 480 });
   Object.assign(builds.limits, limits);
   const operations = buildOperations(builds);
@@ -53,45 +53,45 @@ async function account({ exitCode, onStart, ...limits }: Account) {
     await builds.stop(0);
   });
   const client = codebuild({ ...emulated, AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
-  const real = codebuildRunner({ client, projects: { plan: 'tools', apply: 'tools' }, clock: bench.clock });
+  const real = codebuildRunner({ client, projects: { plan: 'tools', apply: 'tools' }, clock: harness.clock });
   Object.assign(runner.tools, real, { state: (job: string) => runner.step().then(() => real.state(job)) });
 
   async function release(variables: object = { a: '1' }) {
-    const run = await bench.release(7, 'one', [stackLine('net', variables)]);
-    return (await bench.report(run.id)).lines[0];
+    const run = await harness.release(7, 'one', [stackLine('net', variables)]);
+    return (await harness.report(run.id)).lines[0];
   }
-  const stored = (): string => JSON.stringify([bench.memory.items(), bench.logged, bench.bucket.keys().map((key) => bench.bucket.bodies(key))]);
-  return { stacks, bench, release, stored, starts: () => starts };
+  const stored = (): string => JSON.stringify([harness.memory.items(), harness.logged, harness.bucket.keys().map((key) => harness.bucket.bodies(key))]);
+  return { stacks, harness, release, stored, starts: () => starts };
 }
 
 const quotaFull = (): ServiceError => new ServiceError('AccountLimitExceededException', 'Cannot have more than 1 builds in queue for the account');
 
 test('a quota of zero fails the line promptly with AWS’s message, and records no resource', async () => {
-  const { bench, release, starts } = await account({ concurrent: 0 });
+  const { harness, release, starts } = await account({ concurrent: 0 });
   expect(await release()).toMatchObject({
     status: 'failed',
     problem: { code: 'TOOL_FAILED', message: expect.stringMatching(/Cannot have more than 0 builds in queue for the account.*lockkeeper doctor/) },
   });
   expect(starts()).toBe(2);
-  expect((await readLedgerLine(bench.memory.table, scopeOf(7), 'net'))?.entries ?? []).toEqual([]);
+  expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'net'))?.entries ?? []).toEqual([]);
 });
 
 test.each(['before', 'after', 'lost'] as const)('a fault (%s) while the refused job’s mailbox is closed still ends with AWS’s message', async (fate) => {
-  const { bench, release } = await account({
+  const { harness, release } = await account({
     concurrent: 0,
-    onStart: (count): void => (count === 2 ? bench.fates.plan(0, fate, (name) => name === 'objects.put') : undefined),
+    onStart: (count): void => (count === 2 ? harness.fates.plan(0, fate, (name) => name === 'objects.put') : undefined),
   });
   expect((await release())?.problem?.message).toContain('Cannot have more than 0 builds');
-  expect(bench.fates.met()).toContain('hello');
+  expect(harness.fates.met()).toContain('hello');
 });
 
 test.each(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputException'])('%s fails the line promptly, with secrets masked', async (type) => {
-  const { bench, release, starts, stored } = await account({
+  const { harness, release, starts, stored } = await account({
     onStart() {
       throw new ServiceError(type, 'the reason, with canary-in-a-refusal');
     },
   });
-  bench.secrets.set('PASSWORD', 'canary-in-a-refusal');
+  harness.secrets.set('PASSWORD', 'canary-in-a-refusal');
   expect((await release({ a: { secret: 'env://PASSWORD' } }))?.problem?.message).toContain(`(${type}): the reason`);
   expect(starts()).toBe(2);
   expect(stored()).not.toContain('canary-in-a-refusal');
@@ -99,24 +99,24 @@ test.each(['AccessDeniedException', 'ResourceNotFoundException', 'InvalidInputEx
 
 test('a full quota makes the line wait, logs why, and does not use up the job’s time', async () => {
   let startedAt = 0;
-  const { bench, release, stored } = await account({
+  const { harness, release, stored } = await account({
     onStart(count): void {
       if (count < 5) throw quotaFull();
-      startedAt = bench.clock.now();
+      startedAt = harness.clock.now();
     },
   });
   expect(await release()).toMatchObject({ status: 'applied' });
   expect(stored()).toContain('Cannot have more than 1 builds');
-  expect((await readLedgerLine(bench.memory.table, scopeOf(7), 'net'))?.external?.deadline).toBe(startedAt + 80 * minute);
+  expect((await readLedgerLine(harness.memory.table, scopeOf(7), 'net'))?.external?.deadline).toBe(startedAt + 80 * minute);
 });
 
 test('a quota that stays full ends the wait with AWS’s message', async () => {
-  const { bench, release } = await account({
+  const { harness, release } = await account({
     onStart() {
       throw quotaFull();
     },
   });
-  putPolicy(bench, stacksPolicy({ time_limit: '1m' }));
+  putPolicy(harness, stacksPolicy({ time_limit: '1m' }));
   expect(await release()).toMatchObject({ status: 'failed', problem: { message: expect.stringContaining('Cannot have more than 1 builds') } });
 });
 

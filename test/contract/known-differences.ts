@@ -1,6 +1,6 @@
+import type { Unkept } from './guarantees.ts';
 import type { QueuePromise } from './queues-contract.ts';
 import type { MachinePromise } from './state-machine-contract.ts';
-import type { Unkept } from './unkept.ts';
 
 export const embeddedMachineUnkept: Unkept<MachinePromise> = {
   'a message of a state has the repository as its group': 'it sends the message alone, and its queue would forget the group',

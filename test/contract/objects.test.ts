@@ -6,7 +6,7 @@ import { s3Contract } from './s3-contract.ts';
 
 objectsContract('memory', async () => {
   const { objects, faults } = memoryObjects();
-  const loseNextPut = (effect: 'done' | 'never') => faults.loseAnswer(({ op }) => op === 'put', effect);
+  const loseNextPut = (effect: 'done' | 'never') => faults.loseResponse(({ op }) => op === 'put', effect);
   return { objects, loseNextPut, afterLoss: 'STORE_UNREACHABLE', stop: async () => {} };
 });
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { LineMessage } from '../../events/line-message.ts';
 import type { Queues } from '../../shared/ports/queue.ts';
-import { testPromise, type Unkept } from './unkept.ts';
+import { testGuarantee, type Unkept } from './guarantees.ts';
 
 export type QueueName = 'control' | 'lines';
 
@@ -205,14 +205,14 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
       for (const one of received) await one.finish();
       return received.map(({ group }) => group);
     };
-    testPromise(unkept, 'a message has its repository as its group', {
+    testGuarantee(unkept, 'a message has its repository as its group', {
       kept: async () => expect(await groups()).toEqual(['4711', '42']),
       instead: async () => expect(await groups()).toEqual([undefined, undefined]),
     });
 
     /** SQS rejects U+FFFF in messages. */
     const withOneRefused = () => [line('a'), line('\uffff'), line('c')];
-    testPromise(unkept, 'what SQS refuses of a batch is refused, and the rest is queued', {
+    testGuarantee(unkept, 'what SQS refuses of a batch is refused, and the rest is queued', {
       async kept() {
         const messages = withOneRefused();
         await expect(under.queues.lines(messages)).rejects.toMatchObject({

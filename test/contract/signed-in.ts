@@ -1,5 +1,5 @@
 import { AssumeRoleCommand } from '@aws-sdk/client-sts';
-import { account } from '../../infra/local/template/place.ts';
+import { account } from '../../infra/local/template/endpoints.ts';
 import { sts } from '../../shared/platform/aws/aws-clients.ts';
 import type { EmulatorHarness } from '../e2e/harness/harness.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { controlMessage } from '../../events/control-message.ts';
 import type { StateMachine } from '../../shared/ports/state-machine.ts';
-import { testPromise, type Unkept } from './unkept.ts';
+import { testGuarantee, type Unkept } from './guarantees.ts';
 
 export interface StateMachineUnderTest {
   readonly machine: StateMachine;
@@ -125,7 +125,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await finish(one, (await woken(one, 'guard')).token);
       return answers.sort();
     };
-    testPromise(unkept, 'of two that complete a token at once one hears that it is gone', {
+    testGuarantee(unkept, 'of two that complete a token at once one hears that it is gone', {
       kept: async () => expect(await completedTwiceAtOnce()).toEqual(['done', 'gone']),
       instead: async () => expect(await completedTwiceAtOnce()).toContain('done'),
     });
@@ -138,7 +138,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await finish(one, token);
       return group;
     };
-    testPromise(unkept, 'a message of a state has the repository as its group', {
+    testGuarantee(unkept, 'a message of a state has the repository as its group', {
       kept: async () => expect(await groupOfQuestion()).toBe('4711'),
       instead: async () => expect(await groupOfQuestion()).toBeUndefined(),
     });
@@ -202,7 +202,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       expect(await under.machine.succeed((await woken(one, 'ask')).token, { next: 'ask' })).toBe('done');
       return one;
     };
-    testPromise(unkept, 'an answer that asks without a time ends the execution, and nobody is asked', {
+    testGuarantee(unkept, 'an answer that asks without a time ends the execution, and nobody is asked', {
       kept: async () => over(await askedWithoutTime()),
       async instead() {
         const one = await askedWithoutTime();
@@ -239,7 +239,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       const question = await woken(unanswered, 'ask');
       return { answered, guard, unanswered, question, seconds };
     }
-    testPromise(unkept, 'a question that runs out is told to the controller, one answered in time is not, and its token is gone', {
+    testGuarantee(unkept, 'a question that runs out is told to the controller, one answered in time is not, and its token is gone', {
       async kept() {
         const { answered, guard, unanswered, question, seconds } = await askedFor();
         under.pass(seconds);

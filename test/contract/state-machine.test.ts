@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { startLocalStack } from '../../infra/local/stack.ts';
-import { unanswered } from '../support/ports/faults.ts';
+import { createFaultInjector } from '../support/faults/injector.ts';
+import { unanswered } from '../support/faults/store-faults.ts';
 import { manualClock } from '../support/ports/manual-clock.ts';
 import { memoryStateMachine, type SendState } from '../support/ports/memory-state-machine.ts';
-import { fates } from '../support/ports/mortal.ts';
 import { embeddedMachineUnkept } from './known-differences.ts';
 import { flows, machineBehind } from './machine-at.ts';
 import { stateMachineContract } from './state-machine-contract.ts';
@@ -18,7 +18,7 @@ function inMemory() {
 
 stateMachineContract('memory', async () => {
   const { clock, sent, states } = inMemory();
-  const fate = fates();
+  const fate = createFaultInjector();
   let group: string | undefined;
   const machine = fate.life().wrap('machine', states.machine, unanswered);
   const asSent = (message: Sent) => ({ format: 2, ...message });

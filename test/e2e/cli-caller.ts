@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inject } from 'vitest';
-import type { Timing } from '../../infra/timing.ts';
+import type { Timing } from '../../infra/constructs/timing.ts';
 
 export interface Ended {
   readonly exit: number | null;

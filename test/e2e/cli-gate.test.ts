@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
-import { localTiming } from '../../infra/timing.ts';
 import { type Caller, caller } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 import { type Asked, apply, ask, cloud, listedRuns, planOf, removeVariable, stored, variables } from './production.ts';

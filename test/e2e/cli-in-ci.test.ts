@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { localTiming } from '../../infra/timing.ts';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { caller } from './cli-caller.ts';
 import { packCli } from './cli-package.ts';
 

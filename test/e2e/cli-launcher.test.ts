@@ -3,8 +3,8 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { demo } from '../../infra/simulator/seed.ts';
-import { localTiming } from '../../infra/timing.ts';
 import { type Caller, caller } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 

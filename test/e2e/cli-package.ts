@@ -4,8 +4,8 @@ import { cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFi
 import { join } from 'node:path';
 import { inject } from 'vitest';
 import { bundleCli } from '../../infra/bundle.ts';
+import type { Timing } from '../../infra/constructs/timing.ts';
 import { synthesizeTemplate } from '../../infra/template.ts';
-import type { Timing } from '../../infra/timing.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { localTiming } from '../../infra/timing.ts';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { caller } from './cli-caller.ts';
 import { packCli } from './cli-package.ts';
 import { type Asked, ask, cloud, planOf } from './production.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
-import { localTiming } from '../../infra/timing.ts';
 import { type Caller, caller } from './cli-caller.ts';
 import { type CliPackage, packCli } from './cli-package.ts';
 import { plan } from './cli-plan.ts';

@@ -1,6 +1,6 @@
 /** The end-to-end release of `npm test`: the bundled CLI, the local emulator and the fake cloud. More cases are in `cli.full.test.ts`. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { localTiming } from '../../infra/timing.ts';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { caller } from './cli-caller.ts';
 import { packCli } from './cli-package.ts';
 import { plan } from './cli-plan.ts';

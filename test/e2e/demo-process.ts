@@ -4,8 +4,8 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { GetObjectCommand, ListObjectVersionsCommand, S3Client } from '@aws-sdk/client-s3';
 import { GetQueueAttributesCommand, ListQueuesCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { DynamoDBDocumentClient, ScanCommand, type ScanCommandOutput } from '@aws-sdk/lib-dynamodb';
+import type { SimState } from '../../infra/simulator/state/world.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
-import type { World } from '../../infra/simulator/world/world.ts';
 import type { Kept } from './demo/keep.ts';
 import type { DemoResult } from './demo/result.ts';
 
@@ -96,7 +96,7 @@ export async function depthsOf({ aws }: Kept): Promise<Record<string, number>> {
   return depths;
 }
 
-export const cloudOf = (kept: Kept): Promise<World> => fetchJson(`${kept.control}/state`);
+export const cloudOf = (kept: Kept): Promise<SimState> => fetchJson(`${kept.control}/state`);
 export const requestsOf = (kept: Kept): Promise<LoggedRequest[]> => fetchJson(`${kept.control}/requests`);
 
 async function fetchJson<T>(url: string): Promise<T> {

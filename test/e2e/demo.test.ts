@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { latestChecks } from '../../infra/simulator/github/checks.ts';
+import type { SimState } from '../../infra/simulator/state/world.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
-import type { World } from '../../infra/simulator/world/world.ts';
 import { prices } from './demo/prices.ts';
 import type { ChapterResult } from './demo/result.ts';
 import {
@@ -29,7 +29,7 @@ const program = new URL('start.ts', import.meta.url).pathname;
 let demo: DemoProcess;
 let items: TableItem[];
 let versions: StoredVersion[];
-let cloud: World;
+let cloud: SimState;
 let requests: LoggedRequest[];
 beforeAll(async () => {
   demo = await startDemo();

@@ -4,7 +4,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { localTiming } from '../../infra/timing.ts';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { packCli } from './cli-package.ts';
 
 type Row = Readonly<Record<string, unknown>>;

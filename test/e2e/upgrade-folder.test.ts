@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { localTiming } from '../../infra/timing.ts';
+import { localTiming } from '../../infra/constructs/timing.ts';
 import { startStateBackend } from '../upgrade/released/state-backend.ts';
 import { caller } from './cli-caller.ts';
 import { packCli } from './cli-package.ts';

@@ -1,5 +1,6 @@
 import { inject, test } from 'vitest';
 import { dynamoFailuresContract } from '../contract/dynamo-failures-contract.ts';
+import { sayUnkept } from '../contract/guarantees.ts';
 import { machineUnkeptBy } from '../contract/known-differences.ts';
 import { machineAt } from '../contract/machine-at.ts';
 import { queuesAt } from '../contract/queues-at.ts';
@@ -8,7 +9,6 @@ import { bucketAt, s3Contract } from '../contract/s3-contract.ts';
 import { stateMachineContract } from '../contract/state-machine-contract.ts';
 import { tableAt } from '../contract/table-at.ts';
 import { tableContract } from '../contract/table-contract.ts';
-import { sayUnkept } from '../contract/unkept.ts';
 import { findEndpoint } from '../localstack/endpoint.ts';
 
 const { aws } = inject('accounts');

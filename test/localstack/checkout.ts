@@ -3,7 +3,7 @@ import type { Sim } from '../../infra/simulator/sim.ts';
 import { check } from '../e2e/demo/chapter.ts';
 import { canaries } from '../e2e/harness/harness.ts';
 import type { Endpoint } from './endpoint.ts';
-import { type Ended, lockkeeper } from './lockkeeper.ts';
+import { lockkeeper, type ProcessResult } from './lockkeeper.ts';
 import type { Person } from './person.ts';
 
 /** The fields of `--json` output that these tests read. */
@@ -18,7 +18,7 @@ export interface Checkout extends Pick<Clone, 'folder' | 'git' | 'write' | 'comm
   /** Commits and pushes files. Returns the commit. */
   push(branch: string, files: Readonly<Record<string, string>>): string;
   /** Runs a CLI command as the given user, or as the root user. */
-  type(person: Person | undefined, ...args: string[]): Promise<Ended>;
+  type(person: Person | undefined, ...args: string[]): Promise<ProcessResult>;
   /** Runs a CLI command with `--json`. */
   json(person: Person | undefined, ...args: string[]): Promise<{ readonly exit: number | null; readonly document: Document }>;
 }

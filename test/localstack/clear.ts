@@ -5,13 +5,13 @@ import { DeleteSecretCommand, paginateListSecrets, type SecretsManagerClient } f
 import { stackName } from './cdk.ts';
 import type { Clients } from './clients.ts';
 
-export interface Left {
+export interface Leftovers {
   readonly tables: readonly string[];
   readonly buckets: readonly string[];
   readonly secrets: readonly string[];
 }
 
-export async function retainedResources(clients: Clients): Promise<Left> {
+export async function retainedResources(clients: Clients): Promise<Leftovers> {
   const { TableNames = [] } = await clients.dynamo.send(new ListTablesCommand({}));
   const { Buckets = [] } = await clients.s3.send(new ListBucketsCommand({}));
   const secrets: string[] = [];

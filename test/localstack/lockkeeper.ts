@@ -4,14 +4,14 @@ import { type Endpoint, variablesOf } from './endpoint.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-export interface Ended {
+export interface ProcessResult {
   readonly exit: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Runs the CLI as a child process against the endpoint. */
-export function lockkeeper(endpoint: Endpoint, args: readonly string[], more: Readonly<Record<string, string>> = {}, cwd = root): Promise<Ended> {
+export function lockkeeper(endpoint: Endpoint, args: readonly string[], more: Readonly<Record<string, string>> = {}, cwd = root): Promise<ProcessResult> {
   const child = spawn(process.execPath, [join(root, 'functions', 'cli', 'main.ts'), ...args], {
     cwd,
     env: { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1', ...variablesOf(endpoint), ...more },

@@ -12,7 +12,7 @@ import { production } from './chapters/production.ts';
 import { terminal } from './chapters/terminal.ts';
 import { chapters } from './chapters.ts';
 import { checkoutOf } from './checkout.ts';
-import { clear, type Left, retainedResources } from './clear.ts';
+import { clear, type Leftovers, retainedResources } from './clear.ts';
 import { type Clients, clientsOf } from './clients.ts';
 import { deployedContext } from './context.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -129,8 +129,8 @@ async function remove(cdk: CdkOptions, clients: Clients, timed: Timer): Promise<
   return left.tables.length === 1 && left.buckets.length === 1 && ownKeys(left).length === 2;
 }
 
-const ownKeys = ({ secrets }: Left): string[] => secrets.filter((name) => /\/(fingerprint|sealing)-key$/.test(name));
-const countOf = ({ tables, buckets, secrets }: Left): number => tables.length + buckets.length + secrets.length;
+const ownKeys = ({ secrets }: Leftovers): string[] => secrets.filter((name) => /\/(fingerprint|sealing)-key$/.test(name));
+const countOf = ({ tables, buckets, secrets }: Leftovers): number => tables.length + buckets.length + secrets.length;
 
 function transcript({ endpoint }: RunOptions, { outputs, template }: Deployed, timings: readonly TimedStep[], result: DemoResult) {
   const resources: Record<string, number> = {};

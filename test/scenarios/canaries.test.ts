@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Tally, tallyText } from '../support/canaries/search.ts';
 import { canaries } from '../support/canaries/values.ts';
-import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../support/harness/cloud.ts';
 import type { ScenarioFixture } from './fixture.ts';
 import { playForLeaks } from './play.ts';
 import { scenarioFiles } from './run-files.ts';

@@ -8,8 +8,8 @@ import type { SlackRequest } from '../../infra/simulator/slack/press.ts';
 import type { SlackState } from '../../infra/simulator/slack/state.ts';
 import type { Problem } from '../../shared/errors/error.ts';
 import { canaries } from '../support/canaries/values.ts';
-import type { ClockedCloud } from '../support/house/cloud.ts';
-import { type MemoryHouse, openHouse } from '../support/house/house.ts';
+import type { ClockedCloud } from '../support/harness/cloud.ts';
+import { type CloudHarness, createCloudHarness } from '../support/harness/cloud-harness.ts';
 import { credentials, plantedSecrets } from './canaries.ts';
 import type { Scenario, Step } from './scenario.ts';
 
@@ -32,7 +32,7 @@ export interface Outcome {
 
 export interface ScenarioFixture {
   readonly scenario: Scenario;
-  readonly house: MemoryHouse;
+  readonly house: CloudHarness;
   readonly pulls: Map<string, Pull>;
   /** Branch of the current pull request. */
   on: string;
@@ -73,7 +73,7 @@ function textOf(content: Scenario['plan']): string {
 }
 
 export function createFixture(cloud: ClockedCloud, scenario: Scenario): ScenarioFixture {
-  const house = openHouse(cloud, { stack: scenario.host === 'machine' ? 'embedded' : 'deployed' });
+  const house = createCloudHarness(cloud, { stack: scenario.host === 'machine' ? 'embedded' : 'deployed' });
   const { control } = house.sim;
   const fixture: ScenarioFixture = {
     scenario,

@@ -8,7 +8,7 @@ import { runScope } from '../../shared/model/run/run-scope.ts';
 import type { Item } from '../../shared/ports/table.ts';
 import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';
 import { scopePartition } from '../../shared/table/keys.ts';
-import { stillSealed } from '../support/ports/still-sealed.ts';
+import { decryptableRunItems } from '../support/invariants/run-secrets.ts';
 import { drainQueues, type ScenarioFixture } from './fixture.ts';
 
 const isLedger = (item: Item): boolean => item.sk.startsWith('LEDGER#');
@@ -65,7 +65,7 @@ export function leftoverState({ house }: ScenarioFixture): string[] {
   if (active.length > 0) return active.map(({ id, phase }) => `I11: run ${id} is stuck in phase ${phase}`);
   const done = new Set(runs.filter(({ phase }) => phase === 'done').map(({ id }) => `RUN#${id}`));
   const held = items.filter((item) => item.sk === 'LEASE' && item['released'] !== true && runs.some(({ id }) => id === item['holder']));
-  const sealed = new Set(stillSealed(items));
+  const sealed = new Set(decryptableRunItems(items));
   const left = items.filter((item) => done.has(item.pk) && (item.sk.startsWith('OPEN#') || sealed.has(item)));
   const owned = items.filter(isLedger).flatMap((item) =>
     // One-time actions have no provider resource, and so no claim.

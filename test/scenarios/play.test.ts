@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { always } from '../../shared/ports/condition.ts';
-import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../support/harness/cloud.ts';
 import { createFixture, type ScenarioFixture } from './fixture.ts';
 import { brokenChains, changedByReplay, leftoverState, snapshot, unmanagedChanges } from './invariants.ts';
 import { leakScan } from './leaks.ts';

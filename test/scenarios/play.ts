@@ -4,7 +4,7 @@ import { covers } from '../../infra/simulator/wire/glob.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { retryRun } from '../../shared/lifecycle/control/retry.ts';
 import type { Tally } from '../support/canaries/search.ts';
-import type { ClockedCloud } from '../support/house/cloud.ts';
+import type { ClockedCloud } from '../support/harness/cloud.ts';
 import type { TableCall } from '../support/ports/memory-table.ts';
 import { checkExpectation } from './check-expectation.ts';
 import { createFixture, type Outcome, type ScenarioFixture } from './fixture.ts';

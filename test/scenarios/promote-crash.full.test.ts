@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { openCloud } from '../support/house/cloud.ts';
+import { openCloud } from '../support/harness/cloud.ts';
 import { play } from './play.ts';
 import { readScenario } from './scenario.ts';
 

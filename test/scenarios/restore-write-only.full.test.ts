@@ -1,7 +1,7 @@
 /** The crash simulator's provider has no write-only values, so these faults are injected around the real Vercel adapter. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../support/harness/cloud.ts';
 import { play } from './play.ts';
 import { readScenario } from './scenario.ts';
 

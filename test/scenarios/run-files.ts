@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { type ClockedCloud, openCloud } from '../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../support/harness/cloud.ts';
 import { play } from './play.ts';
 import { readScenario } from './scenario.ts';
 

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { controlMessage } from '../../events/control-message.ts';
 import { lineMessage } from '../../events/line-message.ts';
 import { queueJob } from '../../functions/runtime/queue-job.ts';
-import { openWorkbench } from '../support/ports/workbench.ts';
+import { createHarness } from '../support/harness/harness.ts';
 
 const wake = { format: 1, run: 'r-1', group: '7101' };
 const line = { ...wake, round: 1, phase: 'applying', line: 'a' };
@@ -15,7 +15,7 @@ const record = (messageId: string, body: object): SQSRecord =>
 /** Returns which messages were retried and which were processed. */
 async function handled(message: z.ZodType<object>, records: readonly SQSRecord[]) {
   const work = vi.fn(async (_world: object, _message: object) => undefined);
-  const { world: open, log } = openWorkbench();
+  const { world: open, log } = createHarness();
   const job = queueJob({ message, open: () => open(), log: () => log, handBack: async () => undefined, work });
   const answer = await job({ Records: [...records] } as SQSEvent, {} as Context);
   return { back: answer.batchItemFailures.map((failure) => failure.itemIdentifier), worked: work.mock.calls.map(([, given]) => given) };
@@ -41,16 +41,16 @@ describe('a message of a newer format', () => {
 
 describe('an item of a newer format', () => {
   it('is left unchanged, and its message is retried until newer code handles it', async () => {
-    const bench = openWorkbench();
-    const id = await bench.command({ commit: 'one' });
+    const harness = createHarness();
+    const id = await harness.command({ commit: 'one' });
     const key = { pk: `RUN#${id}`, sk: 'META' };
-    await bench.memory.table.write(key, { set: { format: 99 } }, { is: 'always' });
-    const before = bench.memory.items();
-    const message = bench.queues.take('control');
+    await harness.memory.table.write(key, { set: { format: 99 } }, { is: 'always' });
+    const before = harness.memory.items();
+    const message = harness.queues.take('control');
     if (message === undefined) throw new Error('a command queues its run');
-    await bench.deliver(message);
-    expect(bench.memory.items()).toEqual(before);
-    expect(bench.queues.waiting()).toHaveLength(1);
-    expect(bench.logged.map((entry) => entry.message)).toContainEqual(expect.stringContaining('format 99'));
+    await harness.deliver(message);
+    expect(harness.memory.items()).toEqual(before);
+    expect(harness.queues.waiting()).toHaveLength(1);
+    expect(harness.logged.map((entry) => entry.message)).toContainEqual(expect.stringContaining('format 99'));
   });
 });

@@ -1,4 +1,4 @@
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
 import type { submitDecision } from '../../../shared/approvals/submit-decision.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
@@ -71,7 +71,7 @@ export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitT
   readonly intent: RunCommand;
   readonly options: Pick<RunOptions, 'only' | 'confirmed'> & { readonly reconcile: boolean; readonly recreate?: string[] };
   /** An adopt, accept, reconcile, recreate or confirm command to record first. */
-  readonly lineCommand?: Said | undefined;
+  readonly lineCommand?: LineCommandRequest | undefined;
 }
 
 export interface ScanRequest extends Selector {

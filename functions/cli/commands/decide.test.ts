@@ -2,37 +2,37 @@ import { beforeEach, expect, it } from 'vitest';
 import { submitDecision } from '../../../shared/approvals/submit-decision.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import type { Store } from '../model/session.ts';
 import { recordOrFindDecision } from './decide.ts';
 
 const kim = { name: 'kim', through: 'machine' as const };
 
-let bench: Workbench;
+let harness: Harness;
 beforeEach(() => {
-  bench = openWorkbench();
+  harness = createHarness();
 });
 
 async function decided(id: string, verdict: 'approve' | 'reject'): Promise<Run> {
-  await bench.quiet();
-  const run = await bench.run(id);
-  await submitDecision(bench.world(), run, run.question as NonNullable<Run['question']>, { verdict, person: kim });
-  await bench.quiet();
-  return bench.run(id);
+  await harness.quiet();
+  const run = await harness.run(id);
+  await submitDecision(harness.world(), run, run.question as NonNullable<Run['question']>, { verdict, person: kim });
+  await harness.quiet();
+  return harness.run(id);
 }
 
 it('does not report an old rejection for a plan that was later approved and applied', async () => {
-  bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
-  const rejected = await decided(await bench.command({ commit: 'one', environment: 'production', scope: 'main' }), 'reject');
-  bench.clock.advance(1000);
-  const applied = await decided(await retryRun(bench.world(), rejected), 'approve');
+  harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+  const rejected = await decided(await harness.command({ commit: 'one', environment: 'production', scope: 'main' }), 'reject');
+  harness.clock.advance(1000);
+  const applied = await decided(await retryRun(harness.world(), rejected), 'approve');
   expect([rejected.outcome, applied.outcome]).toEqual(['rejected', 'complete']);
   expect(applied.question?.digest).toBe(rejected.question?.digest);
 
   const prefix = (applied.question as NonNullable<Run['question']>).digest.slice(0, 12);
   const notes: string[] = [];
   const say = (verdict: 'approve' | 'reject') =>
-    recordOrFindDecision(bench.world() as unknown as Store, repository.id, prefix, { verdict, person: kim }, (text) => notes.push(text));
+    recordOrFindDecision(harness.world() as unknown as Store, repository.id, prefix, { verdict, person: kim }, (text) => notes.push(text));
   await expect(say('reject')).rejects.toMatchObject({
     problem: {
       code: 'QUESTION_UNKNOWN',

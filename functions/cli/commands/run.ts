@@ -1,4 +1,4 @@
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { Input, LineVerb, RunCommand } from '../model/input.ts';
 import { buildLineCommand, ledgerOptions } from '../model/input.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
@@ -7,7 +7,7 @@ import type { CommandHandler } from './command.ts';
 type RunInput = Input<never, 'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'yes'>;
 
 /** `plan`, `apply`, `destroy`, `prune` and `recover`: starts a run and waits until it pauses or finishes. */
-export function runCommand(intent: RunCommand, lineCommand?: Said): CommandHandler<RunInput> {
+export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest): CommandHandler<RunInput> {
   return async (input, { backend }) => {
     const { reconcile = false, recreate } = input;
     const options = { reconcile, ...(recreate && { recreate: [...recreate] }), ...ledgerOptions({ ...input, command: intent }) };

@@ -11,9 +11,9 @@ import { renderComment } from '../../../shared/render/github/comment.ts';
 import { openCard } from '../../../shared/render/slack/card.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
+import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
+import { createStackHarness, type StackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
-import { answer, putPolicy } from '../../../test/support/ports/people.ts';
-import { openStackBench, type StackBench, stackLine, stacksPolicy } from '../../../test/support/ports/stack-bench.ts';
 import type { Backend } from '../backends/backend.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { CommandName } from '../command-table.ts';
@@ -24,35 +24,35 @@ import type { RecoverableSession } from '../model/session.ts';
 import { pollRun } from '../runs/poll-run.ts';
 import type { CommandContext, CommandHandler } from './command.ts';
 
-async function cli({ bench }: StackBench, { repository }: Run, ...argv: string[]): Promise<string> {
+async function cli({ harness }: StackHarness, { repository }: Run, ...argv: string[]): Promise<string> {
   const parsed = parseCommandLine(argv, '1');
   if (!('invocation' in parsed)) return parsed.text;
   const { invocation } = parsed;
   const handler = (await commandTable[invocation.command as CommandName].load()) as CommandHandler<Invocation>;
-  const backend: Pick<Backend, 'read'> = { read: (use) => use({ store: bench.world(), repository }) };
+  const backend: Pick<Backend, 'read'> = { read: (use) => use({ store: harness.world(), repository }) };
   const result = await handler(invocation, { backend, cwd: '/' } as CommandContext);
   return result.text({ paint: painter(false), colour: false, width: 100 });
 }
 
-const everythingStored = ({ bench }: StackBench): string =>
-  JSON.stringify([bench.memory.items(), bench.bucket.keys().map(bench.bucket.bodies), bench.logged, [...bench.code.checks]]);
+const everythingStored = ({ harness }: StackHarness): string =>
+  JSON.stringify([harness.memory.items(), harness.bucket.keys().map(harness.bucket.bodies), harness.logged, [...harness.code.checks]]);
 
-async function opened({ bench }: StackBench): Promise<string> {
-  bench.pull(7, 'one', [stackLine('net', { a: '1' })]);
-  return bench.event('opened', 7, 'one');
+async function opened({ harness }: StackHarness): Promise<string> {
+  harness.pull(7, 'one', [stackLine('net', { a: '1' })]);
+  return harness.event('opened', 7, 'one');
 }
 
-async function deliverUntil({ bench }: StackBench, reached: () => boolean): Promise<void> {
+async function deliverUntil({ harness }: StackHarness, reached: () => boolean): Promise<void> {
   while (!reached()) {
-    bench.clock.set(Math.max(bench.clock.now(), bench.queues.nextAt() ?? expect.fail('the queues ran empty')));
-    await bench.deliver(bench.queues.takeAt(0) ?? expect.fail('no message is due'));
+    harness.clock.set(Math.max(harness.clock.now(), harness.queues.nextAt() ?? expect.fail('the queues ran empty')));
+    await harness.deliver(harness.queues.takeAt(0) ?? expect.fail('no message is due'));
   }
 }
 
 /** Runs a scenario normally, then with a crash and a lost response at each write that matches `written`. */
-async function withFaults(written: RegExp, scenario: (self: StackBench) => Promise<void>): Promise<void> {
-  const first = openStackBench();
-  const { memory, bucket, fates } = first.bench;
+async function withFaults(written: RegExp, scenario: (self: StackHarness) => Promise<void>): Promise<void> {
+  const first = createStackHarness();
+  const { memory, bucket, fates } = first.harness;
   const calls: number[] = [];
   const watched =
     <A extends unknown[], R>(call: (...args: A) => R) =>
@@ -66,34 +66,34 @@ async function withFaults(written: RegExp, scenario: (self: StackBench) => Promi
   expect(calls.length).toBeGreaterThan(1);
   for (const at of calls) {
     for (const fate of ['before', 'after', 'lost'] as const) {
-      const self = openStackBench();
-      self.bench.fates.plan(at, fate);
+      const self = createStackHarness();
+      self.harness.fates.plan(at, fate);
       await scenario(self);
-      expect(self.bench.fates.met()).toMatch(written);
+      expect(self.harness.fates.met()).toMatch(written);
     }
   }
 }
 
 describe('the complete diff', () => {
   /** A production run that waits for approval of a replacement. The diff of the nth job names `10.0.0.n`. */
-  async function awaiting(self: StackBench, withDiff = true): Promise<Run> {
-    const { bench } = self;
-    const { tool } = bench.runner;
-    bench.secrets.set('PIN', 'CANARY-known-secret');
-    putPolicy(bench, stacksPolicy({ secrets: { PIN: 'env://PIN' } }));
+  async function awaiting(self: StackHarness, withDiff = true): Promise<Run> {
+    const { harness } = self;
+    const { tool } = harness.runner;
+    harness.secrets.set('PIN', 'CANARY-known-secret');
+    putPolicy(harness, stacksPolicy({ secrets: { PIN: 'env://PIN' } }));
     for (const side of [self.state().live, self.state().recorded]) side.set('thing.a', 'old');
-    bench.runner.tool = async (work, at) => {
+    harness.runner.tool = async (work, at) => {
       const outcome = await tool(work, at);
       if (typeof outcome === 'string' || outcome.did !== 'planned' || !work.diff || !withDiff) return outcome;
       const changes = outcome.plan.changes.map((change) => ({ ...change, withheld: [{ path: 'id', unknown: true as const }] }));
       return { ...outcome, plan: { ...outcome.plan, changes, diff: `      ~ cidr = "10.0.0.${self.jobs().length}" CANARY-known-secret \u001b[2J` } };
     };
-    bench.pull(7, 'one', [stackLine('net', { a: 'new:1' })]);
-    const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
-    await bench.quiet();
-    return bench.run(id);
+    harness.pull(7, 'one', [stackLine('net', { a: 'new:1' })]);
+    const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
+    await harness.quiet();
+    return harness.run(id);
   }
-  const full = (self: StackBench, run: Run): Promise<string> => cli(self, run, 'show', approvalRequestOf(run).digest.slice(0, 12), '--full');
+  const full = (self: StackHarness, run: Run): Promise<string> => cli(self, run, 'show', approvalRequestOf(run).digest.slice(0, 12), '--full');
 
   test('is printed masked and stored encrypted, despite a crash or a lost response', () =>
     withFaults(/DIFF#|words\//, async (self) => {
@@ -102,27 +102,27 @@ describe('the complete diff', () => {
     }));
 
   test('stays with its digest after a second plan and after the apply', async () => {
-    const self = openStackBench();
+    const self = createStackHarness();
     const first = await awaiting(self);
     self.state().serial += 1;
-    const second = await answer(self.bench, first);
-    expect((await answer(self.bench, second)).outcome).toBe('complete');
+    const second = await answer(self.harness, first);
+    expect((await answer(self.harness, second)).outcome).toBe('complete');
     expect(await full(self, first)).toContain('10.0.0.1');
     expect(await full(self, second)).toContain('10.0.0.3');
   });
 
   test('is refused for a plan that has none, and without a digest', async () => {
-    const self = openStackBench();
+    const self = createStackHarness();
     const run = await awaiting(self, false);
     await expect(full(self, run)).rejects.toThrow('no complete diff for line net');
     await expect(cli(self, run, 'show', '--full')).rejects.toThrow('--full needs the digest');
   });
 
   test('is named beside the policy key on every channel, each in Terraform’s notation', async () => {
-    const self = openStackBench();
+    const self = createStackHarness();
     const run = await awaiting(self);
     const { digest } = approvalRequestOf(run);
-    const report = { ...(await self.bench.report(run.id)), stack: 'Prod' };
+    const report = { ...(await self.harness.report(run.id)), stack: 'Prod' };
     const card = openCard(report, { id: 'card', asked: { repository: '1', run: run.id, q: 1, digest } });
     const remote = [renderComment(report).body, renderCheck(report).text, JSON.stringify(card), await cli(self, run, 'show', digest, '--stack', 'Prod')];
     for (const text of [...remote, renderTerminal(report, { colour: false, width: 100 })])
@@ -133,11 +133,11 @@ describe('the complete diff', () => {
 });
 
 test('a failure gives kind, file, line and a command that works, under both of its names', async () => {
-  const self = openStackBench();
+  const self = createStackHarness();
   const diagnostics = [{ severity: 'error', kind: 'configuration', file: 'infra/net/main.tf', line: 3 }] as const;
   self.instead = () => ({ format: 1, words: 'error\n  indented', ...toolFailed('plan-failed', { diagnostics }) });
-  const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
-  const report = await self.bench.report(run.id);
+  const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
+  const report = await self.harness.report(run.id);
   expect(report.lines[0]?.problem?.message).toContain('Configuration error at infra/net/main.tf:3.');
   expect(renderComment({ ...report, stack: 'Prod' }).body).toContain(`\`lockkeeper tool-output ${run.id.slice(0, 12)} net --stack Prod\``);
   for (const name of ['tool-output', 'words']) expect(await cli(self, run, name, run.id, 'net')).toBe('error\n  indented\n');
@@ -149,7 +149,7 @@ describe('a state that the tool could not save', () => {
   const unsavedState = gzipSync(state).toString('base64');
   const unsaved = (cause: 'apply-failed' | 'stopped') => ({ format: 1, words: '', ...toolFailed(cause, { unsavedState, done: [] }) }) as const;
 
-  async function expectRetrievable(self: StackBench, run: Run): Promise<void> {
+  async function expectRetrievable(self: StackHarness, run: Run): Promise<void> {
     const folder = mkdtempSync(join(tmpdir(), 'unsaved-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'errored.tfstate');
@@ -163,38 +163,38 @@ describe('a state that the tool could not save', () => {
   test('is stored encrypted and retrieved intact, despite a crash or a lost response', () =>
     withFaults(/UNSAVED#|unsaved-state\//, async (self) => {
       self.instead = () => unsaved('apply-failed');
-      const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
-      expect((await self.bench.report(run.id)).lines[0]?.problem?.hint).toContain(`lockkeeper unsaved-state ${run.id.slice(0, 12)} net`);
+      const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
+      expect((await self.harness.report(run.id)).lines[0]?.problem?.hint).toContain(`lockkeeper unsaved-state ${run.id.slice(0, 12)} net`);
       await expectRetrievable(self, run);
     }));
 
   test('is kept for a destroy', async () => {
-    const self = openStackBench();
-    await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
+    const self = createStackHarness();
+    await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
     self.instead = () => unsaved('apply-failed');
-    await expectRetrievable(self, await self.bench.close(7, 'one'));
+    await expectRetrievable(self, await self.harness.close(7, 'one'));
   });
 
   test('is kept when the line’s worker is gone and the controller ends the job', async () => {
-    const self = openStackBench();
-    const { bench } = self;
-    bench.runner.deaf = true;
+    const self = createStackHarness();
+    const { harness } = self;
+    harness.runner.deaf = true;
     self.instead = () => 'works';
     const id = await opened(self);
     await deliverUntil(self, () => self.jobs().length > 0);
-    await handleDeadLine(bench.world(), { format: 1, run: id, round: 1, phase: 'applying', line: 'net', group: '7101' });
+    await handleDeadLine(harness.world(), { format: 1, run: id, round: 1, phase: 'applying', line: 'net', group: '7101' });
     self.instead = () => unsaved('stopped');
-    await bench.quiet();
-    await expectRetrievable(self, await bench.run(id));
+    await harness.quiet();
+    await expectRetrievable(self, await harness.run(id));
   });
 });
 
 test('the check and the terminal name the lock’s holder while the line waits, and not once the tool runs', async () => {
-  const self = openStackBench();
-  const { bench } = self;
-  const check = () => [...bench.code.checks].find(([name]) => name.includes('preview'))?.[1];
-  bench.secrets.set('PIN', 'CANARY-known-secret');
-  putPolicy(bench, stacksPolicy({ secrets: { PIN: 'env://PIN' } }));
+  const self = createStackHarness();
+  const { harness } = self;
+  const check = () => [...harness.code.checks].find(([name]) => name.includes('preview'))?.[1];
+  harness.secrets.set('PIN', 'CANARY-known-secret');
+  putPolicy(harness, stacksPolicy({ secrets: { PIN: 'env://PIN' } }));
   self.lock = { who: 'ada', operation: 'CANARY-known-secret' };
   const id = await opened(self);
   await deliverUntil(self, () => check()?.title === 'Waiting for a state lock');
@@ -202,7 +202,7 @@ test('the check and the terminal name the lock’s holder while the line waits, 
   expect(everythingStored(self)).not.toContain('CANARY');
 
   const seen = new AbortController();
-  const sessions = { current: () => ({ store: bench.world() }) } as unknown as RecoverableSession;
+  const sessions = { current: () => ({ store: harness.world() }) } as unknown as RecoverableSession;
   await expect(
     pollRun(sessions, id, { progress: { show: (step) => seen.abort(step), clear: () => undefined }, signal: seen.signal, everyMs: 0 }),
   ).rejects.toThrow(Interrupted);
@@ -212,5 +212,5 @@ test('the check and the terminal name the lock’s holder while the line waits, 
   await deliverUntil(self, () => check()?.summary.includes('held by kim') === true);
   self.instead = () => 'works';
   await deliverUntil(self, () => check()?.title === 'Applying…');
-  expect(bench.runner.processes().at(-1)?.at).toBe('working');
+  expect(harness.runner.processes().at(-1)?.at).toBe('working');
 });

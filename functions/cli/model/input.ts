@@ -1,11 +1,11 @@
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { RunOptions } from '../../../shared/model/run/run.ts';
 
 /** The commands that start a run. */
 export type RunCommand = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover';
-export type LineVerb = Said['verb'];
+export type LineVerb = LineCommandRequest['verb'];
 export type VerdictCommand = 'approve' | 'reject';
 
 export type FreezeCommand = 'freeze' | 'unfreeze';
@@ -60,7 +60,7 @@ export interface Invocation {
   readonly failOnDrift?: boolean;
 }
 
-export const buildLineCommand = ({ line = '', until, reason }: Pick<Invocation, 'line' | 'until' | 'reason'>, verb: LineVerb): Said => ({
+export const buildLineCommand = ({ line = '', until, reason }: Pick<Invocation, 'line' | 'until' | 'reason'>, verb: LineVerb): LineCommandRequest => ({
   verb,
   line,
   ...(until === undefined ? {} : { until }),

@@ -1,33 +1,33 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { askedRun } from '../../../test/support/ports/people.ts';
-import { openWorkbench } from '../../../test/support/ports/workbench.ts';
+import { runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
+import { createHarness } from '../../../test/support/harness/harness.ts';
 import type { Progress } from '../model/context.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { finishSuperseded, pollRun } from './poll-run.ts';
 
 it('waits until a superseded run has closed its approval request', async () => {
-  const bench = openWorkbench();
-  const older = await askedRun(bench, [{ id: 'a', things: { a: '1' } }]);
-  bench.clock.advance(1_000);
-  const newer = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
-  for (let message = bench.queues.take(); message; message = (await bench.run(older.id)).stopping ? undefined : bench.queues.take())
-    await bench.deliver(message);
-  expect(await bench.run(older.id)).toMatchObject({ phase: 'awaiting', stopping: { cause: 'superseded' } });
+  const harness = createHarness();
+  const older = await runAwaitingApproval(harness, [{ id: 'a', things: { a: '1' } }]);
+  harness.clock.advance(1_000);
+  const newer = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
+  for (let message = harness.queues.take(); message; message = (await harness.run(older.id)).stopping ? undefined : harness.queues.take())
+    await harness.deliver(message);
+  expect(await harness.run(older.id)).toMatchObject({ phase: 'awaiting', stopping: { cause: 'superseded' } });
 
   // The remaining messages are delivered only once the command is waiting.
-  const progress = { show: () => void bench.quiet() } as unknown as Progress;
-  const sessions = { current: () => ({ holds: false, store: bench.world() }) } as unknown as RecoverableSession;
+  const progress = { show: () => void harness.quiet() } as unknown as Progress;
+  const sessions = { current: () => ({ holds: false, store: harness.world() }) } as unknown as RecoverableSession;
   await finishSuperseded(sessions, [older.id, newer], { progress, signal: new AbortController().signal });
-  expect(await bench.run(older.id)).toMatchObject({ phase: 'done', outcome: 'superseded' });
+  expect(await harness.run(older.id)).toMatchObject({ phase: 'done', outcome: 'superseded' });
 });
 
 it('counts only the lines of the phase that it names', async () => {
   // With the clock stopped, only a phase change can refresh the count.
   vi.useFakeTimers({ toFake: ['Date'] });
   onTestFinished(() => void vi.useRealTimers());
-  const bench = openWorkbench();
-  const run = await bench.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
-  const store = bench.world();
+  const harness = createHarness();
+  const run = await harness.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
+  const store = harness.world();
   const phases = ['applying', 'settling', 'done'];
   const table: typeof store.table = {
     ...store.table,

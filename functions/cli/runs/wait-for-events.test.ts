@@ -1,18 +1,18 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Run } from '../../../shared/model/run/run.ts';
-import { commitOf, openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { commitOf, createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { RecoverableSession } from '../model/session.ts';
 import { type EventWaitOptions, waitForEvents } from './wait-for-events.ts';
 
-let bench: Workbench;
+let harness: Harness;
 let waiting: Run;
 let shown: string[];
 beforeEach(async () => {
-  bench = openWorkbench();
+  harness = createHarness();
   shown = [];
-  waiting = await bench.release(7, 'one', [
+  waiting = await harness.release(7, 'one', [
     { id: 'a', things: { x: '1' } },
     { id: 'b', things: { y: '${lines.a.url}/callback' } },
   ]);
@@ -21,7 +21,7 @@ beforeEach(async () => {
 
 /** Waits for the run while delivering queued messages. */
 async function wait(options: EventWaitOptions, signal: AbortSignal = new AbortController().signal) {
-  const world = bench.world();
+  const world = harness.world();
   const session = { holds: true, store: world, since: 0 };
   const sessions = { current: () => session, recover: async () => false } as unknown as RecoverableSession;
   const progress = { show: (step: string, detail?: string) => void shown.push(`${step}: ${detail}`), clear: () => undefined };
@@ -31,7 +31,7 @@ async function wait(options: EventWaitOptions, signal: AbortSignal = new AbortCo
   });
   result.catch(() => undefined);
   while (!over) {
-    await bench.quiet();
+    await harness.quiet();
     await setImmediate();
   }
   return result;
@@ -39,51 +39,51 @@ async function wait(options: EventWaitOptions, signal: AbortSignal = new AbortCo
 
 describe('waitForEvents', () => {
   it('polls without writing if there are no webhooks, then resumes (R1.35, R1.49)', async () => {
-    const before = bench.provider.writes.length;
-    bench.clock.advance(1000);
-    const looks = () => bench.provider.calls.filter(({ path }) => path.startsWith('deployments/')).length;
+    const before = harness.provider.writes.length;
+    harness.clock.advance(1000);
+    const looks = () => harness.provider.calls.filter(({ path }) => path.startsWith('deployments/')).length;
     const first = looks();
-    bench.provider.faults.before(
+    harness.provider.faults.before(
       ({ path }) => path.startsWith('deployments/') && looks() > first + 3,
-      () => bench.provider.deploy(commitOf('one'), 'success'),
+      () => harness.provider.deploy(commitOf('one'), 'success'),
     );
     const { run, problem } = await wait({ seconds: 600, providerPollMs: 0 });
     expect(problem).toBeUndefined();
     expect(run).toMatchObject({ phase: 'done', outcome: 'complete', round: 2 });
-    expect(bench.provider.writes.length).toBe(before + 1);
-    expect(bench.provider.find('y')?.value).toMatch(/\/callback$/);
+    expect(harness.provider.writes.length).toBe(before + 1);
+    expect(harness.provider.find('y')?.value).toMatch(/\/callback$/);
     expect(shown[0]).toContain('Waiting for deploy: line b, 0 of 600 s');
   });
 
   it('skips the line with EXTERNAL_FAILED if the event fails, and keeps applied changes (R1.49)', async () => {
-    bench.provider.deploy(commitOf('one'), 'failure');
+    harness.provider.deploy(commitOf('one'), 'failure');
     const { run } = await wait({ seconds: 600, providerPollMs: 0 });
     expect(run.outcome).toBe('failed');
-    expect((await bench.report(run.id)).lines).toMatchObject([{ status: 'unchanged' }, { status: 'skipped', problem: { code: 'EXTERNAL_FAILED' } }]);
-    expect(bench.provider.names()).toEqual(['x=1']);
+    expect((await harness.report(run.id)).lines).toMatchObject([{ status: 'unchanged' }, { status: 'skipped', problem: { code: 'EXTERNAL_FAILED' } }]);
+    expect(harness.provider.names()).toEqual(['x=1']);
   });
 
   it('times out with WAIT_TIMEOUT, leaving the run able to resume (R1.49)', async () => {
     const { run, problem } = await wait({ seconds: 0, providerPollMs: 0 });
     expect(problem).toMatchObject({ code: 'WAIT_TIMEOUT', message: expect.stringContaining('line b') });
     expect(run.phase).toBe('waiting');
-    expect(bench.provider.names()).toEqual(['x=1']);
-    await bench.deployed('one', 'success');
-    await bench.quiet();
-    expect((await bench.run(run.id)).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual(['x=1']);
+    await harness.deployed('one', 'success');
+    await harness.quiet();
+    expect((await harness.run(run.id)).outcome).toBe('complete');
   });
 
   it('does not poll the provider if webhooks deliver events', async () => {
-    const calls = bench.provider.calls.length;
+    const calls = harness.provider.calls.length;
     const { problem } = await wait({ seconds: 0 });
     expect(problem?.code).toBe('WAIT_TIMEOUT');
-    expect(bench.provider.calls.length).toBe(calls);
+    expect(harness.provider.calls.length).toBe(calls);
   });
 
   it('stops on Ctrl-C and explains how to continue', async () => {
     const controller = new AbortController();
     controller.abort();
     await expect(wait({ seconds: 600, providerPollMs: 0 }, controller.signal)).rejects.toThrow(Interrupted);
-    expect((await bench.run(waiting.id)).phase).toBe('waiting');
+    expect((await harness.run(waiting.id)).phase).toBe('waiting');
   });
 });

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { onTestFinished } from 'vitest';
 import type { StackPlan, ToolFailure, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { inThisProcess } from '../../../test/support/tools/pulumi/in-this-process.ts';
-import { type Backend, type Mischief, openBackend, type Properties } from '../../../test/support/tools/pulumi/stack.ts';
+import { type Backend, openBackend, type Properties, type PulumiFaults } from '../../../test/support/tools/pulumi/stack.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { createToolLog } from '../tool-log.ts';
@@ -19,7 +19,7 @@ export interface PulumiFixture {
   readonly backend: () => Backend;
   /** Sets the project's `resources` and `outputs`. */
   program(written: object): void;
-  mischief(more: Mischief): void;
+  mischief(more: PulumiFaults): void;
   edit(name: string, outputs: Properties | undefined): void;
   /** The last job's tool output. */
   log(): string;

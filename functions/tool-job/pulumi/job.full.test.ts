@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { type Mischief, openBackend } from '../../../test/support/tools/pulumi/stack.ts';
+import { openBackend, type PulumiFaults } from '../../../test/support/tools/pulumi/stack.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 import { demo } from './driver.fixture.ts';
 
@@ -31,7 +31,7 @@ async function openJobs() {
   return {
     fixture,
     world: () => openBackend(states).world(),
-    mischief: (more: Mischief) => writeFileSync(join(states, 'mischief.json'), JSON.stringify(more)),
+    mischief: (more: PulumiFaults) => writeFileSync(join(states, 'mischief.json'), JSON.stringify(more)),
     /** Resolves when the fake reaches its scripted hang. */
     hangs: () => expect.poll(() => existsSync(join(states, 'hangs.json'))).toBe(true),
     job: (more: Partial<ToolWork> = {}, meanwhile?: Parameters<typeof fixture.job>[1]): Promise<ToolOutcome> =>

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Build, Builds } from '../builds/builds.ts';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { type Operation, ServiceError } from './json-service.ts';
 
 const variable = z.strictObject({ name: z.string(), value: z.string(), type: z.literal('PLAINTEXT').default('PLAINTEXT') });

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import type { Bus } from '../events/bus.ts';
 import type { Vault } from '../secrets/vault.ts';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { type Operation, ServiceError } from './json-service.ts';
 
 const secretPrefix = arn('secretsmanager', 'secret:');

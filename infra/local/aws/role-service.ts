@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { readAll } from '../http/read-all.ts';
 import { tag } from '../s3/xml.ts';
-import { account } from '../template/place.ts';
+import { account } from '../template/endpoints.ts';
 import type { OtherProtocol } from './json-service.ts';
 import { sessionTokenOf } from './session-token.ts';
 

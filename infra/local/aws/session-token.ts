@@ -1,6 +1,6 @@
 /** The emulators check no signature or policy. A session token carries its own ARN, so STS and the HTTP API need no shared state. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { account } from '../template/place.ts';
+import { account } from '../template/endpoints.ts';
 
 export const sessionTokenOf = (id: string, arn: string): string => `session-${id}.${Buffer.from(arn).toString('base64url')}`;
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import type { Machines } from '../states/machines.ts';
-import { type Answer, isTaskToken } from '../states/task-tokens.ts';
+import { isTaskToken, type TaskResult } from '../states/task-tokens.ts';
 import { type Operation, ServiceError } from './json-service.ts';
 
 const startExecution = z.looseObject({ stateMachineArn: z.string(), name: z.string().optional(), input: z.string().default('{}') });
@@ -53,7 +53,7 @@ export function stateOperations(machines: Machines): Record<string, Operation> {
     },
   };
 
-  function complete(token: string, answer: Answer): object {
+  function complete(token: string, answer: TaskResult): object {
     if (!isTaskToken(token)) throw new ServiceError('InvalidToken', 'Invalid task token');
     if (!machines.tokens.complete(token, answer)) throw new ServiceError('TaskDoesNotExist', 'No task is waiting for this token');
     return {};

@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { credentials } from '../template/place.ts';
+import { credentials } from '../template/endpoints.ts';
 
 export interface BuildProcess {
   readonly pid: number | undefined;
   /** Resolves with the exit code (null after a signal) once the process and its children have ended. */
   readonly ended: Promise<number | null>;
   /** Requests a graceful shutdown. */
-  ask(): void;
+  terminate(): void;
   /** Kills the process group. */
   kill(): void;
 }
@@ -37,12 +37,12 @@ export function buildProgram({ programs, s3, path }: ProgramOptions): BuildProgr
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     child.stderr.resume();
-    const guard = guarded(child);
+    const guard = startWatchdog(child);
     const ended = new Promise<number | null>((resolve) => {
       child.on('error', () => resolve(null));
       child.on('close', (code) => resolve(code));
     }).finally(() => guard.release());
-    return { pid: child.pid, ended, ask: () => void child.kill('SIGTERM'), kill: () => killGroup(child) };
+    return { pid: child.pid, ended, terminate: () => void child.kill('SIGTERM'), kill: () => killGroup(child) };
   };
 }
 
@@ -57,7 +57,7 @@ function killGroup({ pid }: ChildProcess): void {
 /** Kills the build if this process dies, which closes the pipe before a line is written. */
 const script = 'read -r line && exit 0; kill -KILL "-$1" 2>/dev/null';
 
-function guarded({ pid }: ChildProcess): { release(): void } {
+function startWatchdog({ pid }: ChildProcess): { release(): void } {
   if (pid === undefined) return { release: () => undefined };
   const guard = spawn('/bin/sh', ['-c', script, 'guard', String(pid)], { detached: true, env: {}, stdio: ['pipe', 'ignore', 'ignore'] });
   guard.on('error', () => undefined);

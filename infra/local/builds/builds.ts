@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Bus } from '../events/bus.ts';
 import type { LocalLog } from '../log.ts';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import type { BuildProcess, BuildProgram } from './build-process.ts';
 
 export interface BuildProject {
@@ -44,7 +44,7 @@ export interface Builds {
   readonly limits: BuildLimits;
   add(project: BuildProject): void;
   /** Returns `mismatch` if the token was used with different parameters in the last five minutes. */
-  start(asked: BuildStart): Build | 'no project' | 'mismatch' | 'over quota';
+  start(request: BuildStart): Build | 'no project' | 'mismatch' | 'over quota';
   find(id: string): Build | undefined;
   /** Returns undefined for an unknown build. */
   stopBuild(id: string): Build | undefined;
@@ -89,7 +89,7 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
       const status = running.ending ?? (code === 0 ? 'SUCCEEDED' : 'FAILED');
       running.build = { ...running.build, status, endedAt: now(), exitCode: code };
       if (status === 'FAILED') log(`${project.name}: the build ${id} ended with ${code ?? 'a signal'}`, new Error('a tool job failed'));
-      if (!stopping) bus.put('default', endOf(running));
+      if (!stopping) bus.put('default', completionEvent(running));
     });
     return build;
   }
@@ -101,7 +101,7 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
   }
 
   /** What CodeBuild puts on the account's bus. https://docs.aws.amazon.com/codebuild/latest/userguide/sample-build-notifications.html */
-  function endOf({ build, variables }: Running) {
+  function completionEvent({ build, variables }: Running) {
     const own = Object.entries(variables).map(([name, value]) => ({ name, value, type: 'PLAINTEXT' }));
     const detail = {
       'build-status': build.status,
@@ -116,15 +116,15 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
   return {
     limits,
     add: (project) => void projects.set(project.name, project),
-    start(asked) {
-      const project = projects.get(asked.project);
+    start(request) {
+      const project = projects.get(request.project);
       if (!project) return 'no project';
-      if (asked.token === undefined) return begin(project, asked);
-      const said = JSON.stringify([asked.project, asked.variables, asked.timeoutMinutes]);
-      const known = tokens.get(asked.token);
-      if (known && now() - known.at < TOKEN_MS) return known.said === said ? (builds.get(known.id) as Running).build : 'mismatch';
-      const build = begin(project, asked);
-      if (build !== 'over quota') tokens.set(asked.token, { said, id: build.id, at: now() });
+      if (request.token === undefined) return begin(project, request);
+      const signature = JSON.stringify([request.project, request.variables, request.timeoutMinutes]);
+      const known = tokens.get(request.token);
+      if (known && now() - known.at < TOKEN_MS) return known.said === signature ? (builds.get(known.id) as Running).build : 'mismatch';
+      const build = begin(project, request);
+      if (build !== 'over quota') tokens.set(request.token, { said: signature, id: build.id, at: now() });
       return build;
     },
     find: (id) => builds.get(id)?.build,
@@ -138,7 +138,7 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
     async stop(withinMs) {
       stopping = true;
       const left = [...builds.values()].filter(({ build }) => build.status === 'IN_PROGRESS');
-      for (const { process } of left) process.ask();
+      for (const { process } of left) process.terminate();
       const timer = setTimeout(() => {
         for (const one of left) end(one, 'STOPPED');
       }, withinMs);

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { clockOffset } from '../clock.ts';
-import { programBeside } from '../program.ts';
+import { siblingScript } from '../program.ts';
 import type { QueueDepth } from './queues.ts';
 import type { RequestCounts } from './request-counts.ts';
 import type { TableSpec } from './tables.ts';
@@ -41,7 +41,7 @@ export interface DataPlane {
 
 /** Starts the thread; resolves when both endpoints listen. A thread that dies rejects this and every later call. */
 export async function startDataPlane(settings: DataPlaneSettings): Promise<DataPlane> {
-  const worker = new Worker(programBeside(import.meta.url, 'thread.ts', 'data-plane-thread.mjs'), {
+  const worker = new Worker(siblingScript(import.meta.url, 'thread.ts', 'data-plane-thread.mjs'), {
     workerData: { ...settings, clockOffset },
     env: {},
     execArgv: ['--disable-warning=ExperimentalWarning'], // the queues' persistence is node:sqlite

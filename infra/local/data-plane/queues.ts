@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { listenOnLoopback } from '../http/loopback.ts';
-import { account, arn } from '../template/place.ts';
+import { account, arn } from '../template/endpoints.ts';
 import { type EmulatorParts, loadEmulator } from './fauxqs-parts.ts';
 import type { RequestCounter } from './request-counts.ts';
 

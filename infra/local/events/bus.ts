@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { account, region } from '../template/place.ts';
+import { account, region } from '../template/endpoints.ts';
 import { matches, type Pattern } from './pattern.ts';
 import type { Target, Targets } from './targets.ts';
 

@@ -3,7 +3,7 @@ import type { DataPlane } from '../data-plane/data-plane.ts';
 import type { FunctionHost } from '../lambda/function-host.ts';
 import type { Parts, Resource } from '../resources/kind.ts';
 import { unsupported } from '../template/unsupported.ts';
-import { transformed } from './transformed.ts';
+import { transformInput } from './input-transformer.ts';
 
 /** A rule or schedule target, with an optional replacement input. */
 export const targetSchema = z.looseObject({
@@ -46,6 +46,6 @@ export function createTargets(find: Parts['find'], functions: FunctionHost, data
 }
 
 function inputOf({ Input, InputTransformer }: Target, event: unknown): unknown {
-  if (InputTransformer) return transformed(InputTransformer, event);
+  if (InputTransformer) return transformInput(InputTransformer, event);
   return Input === undefined ? event : JSON.parse(Input);
 }

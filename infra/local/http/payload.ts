@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
-import { account } from '../template/place.ts';
+import { account } from '../template/endpoints.ts';
 
 /** The target function and path details for a request. */
 export interface RouteMatch {
@@ -65,17 +65,17 @@ const shaped = z.looseObject({
   isBase64Encoded: z.boolean().nullish(),
 });
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[]>>;
   readonly body: Buffer;
 }
 
 /** Converts a handler's result to a response. A result without a status becomes JSON with status 200. */
-export function answerOf(answer: unknown): HttpAnswer {
-  const parsed = shaped.safeParse(answer);
+export function toHttpResponse(result: unknown): HttpResponse {
+  const parsed = shaped.safeParse(result);
   if (!parsed.success) {
-    const text = typeof answer === 'string' ? answer : JSON.stringify(answer);
+    const text = typeof result === 'string' ? result : JSON.stringify(result);
     return { status: 200, headers: { 'content-type': 'application/json' }, body: Buffer.from(text) };
   }
   const { statusCode, headers, cookies, body, isBase64Encoded } = parsed.data;

@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { advanceClock, offsetMs } from '../clock.ts';
 import { contextOf } from './context.ts';
-import type { ChildAnswer, ChildRequest } from './isolated.ts';
+import type { ChildRequest, ChildResponse } from './isolated.ts';
 import type { LambdaHandler } from './runner.ts';
 
 let handler: LambdaHandler;
@@ -13,7 +13,7 @@ process.on('message', (request: ChildRequest) => {
 });
 process.on('disconnect', () => process.exit());
 
-async function run(request: ChildRequest): Promise<ChildAnswer> {
+async function run(request: ChildRequest): Promise<ChildResponse> {
   try {
     if ('module' in request) {
       ({ handler } = (await import(isAbsolute(request.module) ? pathToFileURL(request.module).href : request.module)) as { handler: LambdaHandler });

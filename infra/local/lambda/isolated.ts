@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { offsetMs } from '../clock.ts';
-import { programBeside } from '../program.ts';
+import { siblingScript } from '../program.ts';
 import type { FunctionSpec, InvocationFacts } from './context.ts';
 import type { Runner } from './runner.ts';
 
@@ -16,7 +16,7 @@ export interface IsolatedFunction {
 /** What the parent sends: the module to load, then invocations. */
 export type ChildRequest = { readonly module: string } | { readonly event: unknown; readonly facts: InvocationFacts; readonly clockOffsetMs: number };
 
-export type ChildAnswer = { readonly answer: unknown } | { readonly error: { readonly name: string; readonly message: string; readonly stack?: string } };
+export type ChildResponse = { readonly answer: unknown } | { readonly error: { readonly name: string; readonly message: string; readonly stack?: string } };
 
 interface Child {
   readonly process: ChildProcess;
@@ -29,11 +29,11 @@ export function isolated(spec: FunctionSpec, isolation: IsolatedFunction, enviro
   const children = new Set<Child>();
 
   function startChild(): Child {
-    const forked = fork(programBeside(import.meta.url, 'child.ts', 'lambda-child.mjs'), {
+    const forked = fork(siblingScript(import.meta.url, 'child.ts', 'lambda-child.mjs'), {
       env: { ...process.env, ...environment },
       execArgv: [...(isolation.execArgv ?? [])],
     });
-    const child: Child = { process: forked, initialized: answerOf(forked, { module: isolation.module }, spec), reserved: false };
+    const child: Child = { process: forked, initialized: callChild(forked, { module: isolation.module }, spec), reserved: false };
     forked.on('exit', () => children.delete(child));
     children.add(child);
     return child;
@@ -45,7 +45,7 @@ export function isolated(spec: FunctionSpec, isolation: IsolatedFunction, enviro
       child.reserved = true;
       return {
         initialized: child.initialized,
-        run: (event, facts) => answerOf(child.process, { event, facts, clockOffsetMs: offsetMs() }, spec),
+        run: (event, facts) => callChild(child.process, { event, facts, clockOffsetMs: offsetMs() }, spec),
         release() {
           child.reserved = false;
         },
@@ -65,14 +65,14 @@ export function isolated(spec: FunctionSpec, isolation: IsolatedFunction, enviro
   };
 }
 
-function answerOf(child: ChildProcess, request: ChildRequest, spec: FunctionSpec): Promise<unknown> {
+function callChild(child: ChildProcess, request: ChildRequest, spec: FunctionSpec): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers<unknown>();
   const done = () => {
     child.off('message', answered).off('exit', ended).off('error', reject);
   };
   const answered = (message: unknown) => {
     done();
-    const answer = message as ChildAnswer;
+    const answer = message as ChildResponse;
     if ('answer' in answer) resolve(answer.answer);
     else reject(Object.assign(new Error(answer.error.message), answer.error));
   };

@@ -16,7 +16,7 @@ export interface Attachment {
 export async function attach({ port, token }: LockRecord): Promise<Attachment | undefined> {
   const request = get({ host: '127.0.0.1', port, path: '/attach', headers: { [tokenHeader]: token }, agent: false });
   request.on('error', () => undefined); // handled below as a missing response
-  const response = await answered(request);
+  const response = await responseOf(request);
   if (response?.statusCode !== 200) {
     request.destroy();
     return undefined;
@@ -41,7 +41,7 @@ function firstLine(response: IncomingMessage): Promise<string | undefined> {
   return promise;
 }
 
-async function answered(request: ClientRequest): Promise<IncomingMessage | undefined> {
+async function responseOf(request: ClientRequest): Promise<IncomingMessage | undefined> {
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     return response;

@@ -1,4 +1,4 @@
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 

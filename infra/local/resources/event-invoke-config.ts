@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { functionBehind } from './function-behind.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
+import { targetFunctionId } from './target-function.ts';
 
 const properties = z.looseObject({ FunctionName: z.string(), MaximumRetryAttempts: z.coerce.number().optional() });
 
@@ -11,6 +11,6 @@ export const eventInvokeConfig: ResourceKind = {
   identity: ({ id }) => identityOf(id, id, {}),
   create(resource, parts) {
     const { FunctionName, MaximumRetryAttempts } = properties.parse(resource.properties);
-    if (MaximumRetryAttempts !== undefined) parts.functions.retry(functionBehind(resource, FunctionName, parts), MaximumRetryAttempts);
+    if (MaximumRetryAttempts !== undefined) parts.functions.retry(targetFunctionId(resource, FunctionName, parts), MaximumRetryAttempts);
   },
 };

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { patternSchema } from '../events/pattern.ts';
 import { targetSchema } from '../events/targets.ts';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { unsupported } from '../template/unsupported.ts';
-import { functionBehind } from './function-behind.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
+import { targetFunctionId } from './target-function.ts';
 
 const properties = z.looseObject({
   EventSourceArn: z.string(),
@@ -24,7 +24,7 @@ export const eventSourceMapping: ResourceKind = {
     const mapping = properties.parse(resource.properties);
     const source = parts.find(mapping.EventSourceArn);
     if (source?.type !== 'AWS::SQS::Queue') throw unsupported(resource.id, `its source ${mapping.EventSourceArn} is not a queue in this template`);
-    const functionId = functionBehind(resource, mapping.FunctionName, parts);
+    const functionId = targetFunctionId(resource, mapping.FunctionName, parts);
     if (!mapping.Enabled) return;
     parts.mappings.add({
       functionId,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { functionBehind } from './function-behind.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
+import { targetFunctionId } from './target-function.ts';
 
 const properties = z.looseObject({ TargetFunctionArn: z.string() });
 const pathOf = (id: string): string => `/_url/${id}`;
@@ -11,7 +11,7 @@ export const functionUrl: ResourceKind = {
   types: ['AWS::Lambda::Url'],
   identity: ({ id }, place) => identityOf(id, id, { FunctionUrl: `${place.http}${pathOf(id)}/`, FunctionArn: id }),
   create(resource, parts) {
-    const target = functionBehind(resource, properties.parse(resource.properties).TargetFunctionArn, parts);
+    const target = targetFunctionId(resource, properties.parse(resource.properties).TargetFunctionArn, parts);
     parts.routes.addUrl(pathOf(resource.id), target);
   },
 };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { unsupported } from '../template/unsupported.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';

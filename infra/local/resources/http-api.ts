@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { unsupported } from '../template/unsupported.ts';
-import { functionBehind } from './function-behind.ts';
 import { identityOf } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
+import { targetFunctionId } from './target-function.ts';
 
 const route = z.looseObject({ RouteKey: z.string(), Target: z.string(), AuthorizationType: z.string().default('NONE') });
 const integration = z.looseObject({ IntegrationType: z.literal('AWS_PROXY'), IntegrationUri: z.string(), PayloadFormatVersion: z.literal('2.0') });
@@ -41,6 +41,6 @@ export const httpRoute: ResourceKind = {
     if (AuthorizationType !== 'NONE' && AuthorizationType !== 'AWS_IAM') throw unsupported(resource.id, `authorization ${AuthorizationType} is not supported`);
     const behind = parts.find(Target.replace(/^integrations\//, ''));
     if (behind?.type !== 'AWS::ApiGatewayV2::Integration') throw unsupported(resource.id, `its target ${Target} is not an integration in this template`);
-    parts.routes.addRoute(RouteKey, functionBehind(behind, integration.parse(behind.properties).IntegrationUri, parts), AuthorizationType);
+    parts.routes.addRoute(RouteKey, targetFunctionId(behind, integration.parse(behind.properties).IntegrationUri, parts), AuthorizationType);
   },
 };

@@ -1,4 +1,4 @@
-import { stackName } from '../template/place.ts';
+import { stackName } from '../template/endpoints.ts';
 import type { Declared, Identity } from './kind.ts';
 
 /** The name the template gives in `property`, else one made of stack and logical id. */

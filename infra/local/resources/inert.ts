@@ -1,4 +1,4 @@
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import type { ResourceKind } from './kind.ts';
 
 /** Resource types that the emulator ignores, such as IAM, log retention and alarms. */

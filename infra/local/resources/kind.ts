@@ -9,7 +9,7 @@ import type { ObjectStore } from '../s3/object-store.ts';
 import type { Vault } from '../secrets/vault.ts';
 import type { Mappings } from '../sqs/mappings.ts';
 import type { Machines } from '../states/machines.ts';
-import type { Place } from '../template/place.ts';
+import type { Endpoints } from '../template/endpoints.ts';
 
 /** A resource's physical name and its Ref and Fn::GetAtt values. */
 export interface Identity {
@@ -55,7 +55,7 @@ export interface Parts {
 /** Emulates a CloudFormation resource type. Register it in `kinds.ts`. */
 export interface ResourceKind {
   readonly types: readonly string[];
-  identity(declared: Declared, place: Place): Identity;
+  identity(declared: Declared, place: Endpoints): Identity;
   /** Omit if the emulator has nothing to create. */
   create?(resource: Resource, parts: Parts): Promise<void> | void;
 }

@@ -1,4 +1,4 @@
-import { account, arn } from '../template/place.ts';
+import { account, arn } from '../template/endpoints.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Target, targetSchema } from '../events/targets.ts';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { unsupported } from '../template/unsupported.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { generateSecret, generation } from '../secrets/generate.ts';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { ResourceKind } from './kind.ts';
 

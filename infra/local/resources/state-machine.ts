@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { readDefinition } from '../states/definition.ts';
 import { checkTasks } from '../states/integrations.ts';
-import { arn } from '../template/place.ts';
+import { arn } from '../template/endpoints.ts';
 import { unsupported } from '../template/unsupported.ts';
 import { identityOf, physicalName } from './identity.ts';
 import type { Parts, ResourceKind } from './kind.ts';

@@ -7,7 +7,7 @@ import { S3Error } from './s3-error.ts';
 import { uploadOf } from './upload.ts';
 import { document, tag } from './xml.ts';
 
-interface Answer {
+interface S3Response {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer | string;
@@ -24,7 +24,7 @@ interface ObjectRequest {
 interface S3Operation {
   readonly name: string;
   readonly is: (request: ObjectRequest) => boolean;
-  readonly run: (store: ObjectStore, request: ObjectRequest) => Promise<Answer> | Answer;
+  readonly run: (store: ObjectStore, request: ObjectRequest) => Promise<S3Response> | S3Response;
 }
 
 const method = ({ request }: ObjectRequest, wanted: string): boolean => request.method === wanted;
@@ -56,18 +56,18 @@ const operations: readonly S3Operation[] = [
   },
 ];
 
-const xml = (body: string): Answer => ({ status: 200, headers: { 'content-type': 'application/xml' }, body });
+const xml = (body: string): S3Response => ({ status: 200, headers: { 'content-type': 'application/xml' }, body });
 
 /** A versioned S3 endpoint, path style, for the operations above. Signatures are not checked. */
 export function s3Server(store: ObjectStore, counter: RequestCounter): Server {
   return createServer((request, response) => {
     answer(store, counter, request)
-      .catch((thrown) => errorAnswer(thrown, request.method))
+      .catch((thrown) => errorResponse(thrown, request.method))
       .then((made) => send(response, made));
   });
 }
 
-async function answer(store: ObjectStore, counter: RequestCounter, request: IncomingMessage): Promise<Answer> {
+async function answer(store: ObjectStore, counter: RequestCounter, request: IncomingMessage): Promise<S3Response> {
   const url = new URL(request.url ?? '/', 'http://127.0.0.1');
   const [bucket = '', ...rest] = url.pathname.slice(1).split('/');
   const objectRequest = { bucket, key: decodeURIComponent(rest.join('/')), query: url.searchParams, request };
@@ -77,7 +77,7 @@ async function answer(store: ObjectStore, counter: RequestCounter, request: Inco
   return operation.run(store, objectRequest);
 }
 
-async function putObject(store: ObjectStore, { bucket, key, request }: ObjectRequest): Promise<Answer> {
+async function putObject(store: ObjectStore, { bucket, key, request }: ObjectRequest): Promise<S3Response> {
   const { body, headers } = uploadOf(await readAll(request), request.headers);
   const ifMatch = request.headers['if-match'];
   const stored = store.put(bucket, key, body, headers, {
@@ -87,7 +87,7 @@ async function putObject(store: ObjectStore, { bucket, key, request }: ObjectReq
   return { status: 200, headers: { etag: stored.etag, ...versionHeader(store, bucket, stored) } };
 }
 
-function getObject(store: ObjectStore, request: ObjectRequest, withBody: boolean): Answer {
+function getObject(store: ObjectStore, request: ObjectRequest, withBody: boolean): S3Response {
   const version = store.find(request.bucket, request.key, versionId(request));
   return {
     status: 200,
@@ -103,7 +103,7 @@ function getObject(store: ObjectStore, request: ObjectRequest, withBody: boolean
   };
 }
 
-function deleteObject(store: ObjectStore, request: ObjectRequest): Answer {
+function deleteObject(store: ObjectStore, request: ObjectRequest): S3Response {
   const { deleteMarker, id } = store.remove(request.bucket, request.key, versionId(request));
   return {
     status: 204,
@@ -111,7 +111,7 @@ function deleteObject(store: ObjectStore, request: ObjectRequest): Answer {
   };
 }
 
-function headBucket(store: ObjectStore, { bucket }: ObjectRequest): Answer {
+function headBucket(store: ObjectStore, { bucket }: ObjectRequest): S3Response {
   store.isVersioned(bucket); // throws for an unknown one
   return { status: 200 };
 }
@@ -119,13 +119,13 @@ function headBucket(store: ObjectStore, { bucket }: ObjectRequest): Answer {
 const versionHeader = (store: ObjectStore, bucket: string, version: ObjectVersion): Record<string, string> =>
   store.isVersioned(bucket) ? { 'x-amz-version-id': version.id } : {};
 
-function errorAnswer(thrown: unknown, method: string | undefined): Answer {
+function errorResponse(thrown: unknown, method: string | undefined): S3Response {
   const error = thrown instanceof S3Error ? thrown : new S3Error(500, 'InternalError', thrown instanceof Error ? thrown.message : String(thrown));
   const headers = { 'content-type': 'application/xml', ...error.headers };
   if (method === 'HEAD') return { status: error.status, headers };
   return { status: error.status, headers, body: document('Error', tag('Code', error.code) + tag('Message', error.message)) };
 }
 
-function send(response: ServerResponse, { status, headers = {}, body }: Answer): void {
+function send(response: ServerResponse, { status, headers = {}, body }: S3Response): void {
   response.writeHead(status, { 'x-amz-request-id': 'local', ...headers }).end(body);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { failedOf } from './batch.ts';
+import { failedMessageIds } from './batch.ts';
 
 const batch = ['a', 'b', 'c'].map((id) => ({ MessageId: id }));
 const answer = (...ids: string[]) => ({ batchItemFailures: ids.map((itemIdentifier) => ({ itemIdentifier })) });
@@ -12,11 +12,11 @@ describe('a partial batch response', () => {
     ['an empty list', answer()],
     ['a null list', { batchItemFailures: null }],
   ])('that is %s fails no message', (_, given) => {
-    expect([...failedOf(given, batch, false)]).toEqual([]);
+    expect([...failedMessageIds(given, batch, false)]).toEqual([]);
   });
 
   test('fails the messages it names', () => {
-    expect([...failedOf(answer('b'), batch, false)]).toEqual(['b']);
+    expect([...failedMessageIds(answer('b'), batch, false)]).toEqual(['b']);
   });
 
   test.each([
@@ -26,10 +26,10 @@ describe('a partial batch response', () => {
     ['is a text', 'ok'],
     ['has a list of the wrong shape', { batchItemFailures: 'b' }],
   ])('that %s fails the whole batch', (_, given) => {
-    expect([...failedOf(given, batch, false)]).toEqual(['a', 'b', 'c']);
+    expect([...failedMessageIds(given, batch, false)]).toEqual(['a', 'b', 'c']);
   });
 
   test('of a FIFO queue fails everything from the first named message on', () => {
-    expect([...failedOf(answer('b'), batch, true)]).toEqual(['b', 'c']);
+    expect([...failedMessageIds(answer('b'), batch, true)]).toEqual(['b', 'c']);
   });
 });

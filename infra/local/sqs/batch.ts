@@ -1,6 +1,6 @@
 import type { Message, MessageAttributeValue } from '@aws-sdk/client-sqs';
 import { z } from 'zod';
-import { region } from '../template/place.ts';
+import { region } from '../template/endpoints.ts';
 import { traceAttribute } from './trace-header.ts';
 
 /** The records of an SQS event, as Lambda hands them to a function. */
@@ -29,9 +29,9 @@ const answerSchema = z.looseObject({ batchItemFailures: z.array(z.looseObject({ 
  * Reads failed ids from a partial batch response. A malformed response or unknown id fails the whole batch. In a FIFO batch, messages after
  * the first failure fail too.
  */
-export function failedOf(answer: unknown, messages: readonly Message[], fifo: boolean): ReadonlySet<string> {
+export function failedMessageIds(response: unknown, messages: readonly Message[], fifo: boolean): ReadonlySet<string> {
   const ids = messages.map((message) => message.MessageId ?? '');
-  const parsed = answerSchema.safeParse(answer);
+  const parsed = answerSchema.safeParse(response);
   if (!parsed.success) return new Set(ids);
   const named = (parsed.data?.batchItemFailures ?? []).map((failure) => failure.itemIdentifier);
   if (named.some((id) => !ids.includes(id))) return new Set(ids);

@@ -13,7 +13,7 @@ export class RecursiveInvocationException extends Error {
 }
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html */
-const MOST_HOPS = 16;
+const MAX_HOPS = 16;
 
 /**
  * The trace header of an invocation. Its `Lineage` counts, for each function, the earlier invocations in this chain of SQS messages.
@@ -25,6 +25,6 @@ export function nextTraceHeader({ id, allowsRecursion }: FunctionSpec, event: un
   const root = /Root=([^;]+)/.exec(received)?.[1] ?? `1-${randomBytes(4).toString('hex')}-${randomBytes(12).toString('hex')}`;
   const lineage = new Map([...received.matchAll(/(\w+):(\d+)/g)].map(([, name, count]) => [name, Number(count)]));
   const earlier = (lineage.get(id) ?? -1) + 1;
-  if (earlier >= MOST_HOPS && !allowsRecursion) throw new RecursiveInvocationException(`${id} was invoked ${MOST_HOPS} times in one chain of messages`);
+  if (earlier >= MAX_HOPS && !allowsRecursion) throw new RecursiveInvocationException(`${id} was invoked ${MAX_HOPS} times in one chain of messages`);
   return `Root=${root};Sampled=0;Lineage=${[...lineage.set(id, earlier)].map((entry) => entry.join(':')).join('|')}`;
 }

@@ -2,8 +2,8 @@ import { type Message, SQSClient } from '@aws-sdk/client-sqs';
 import { pollerAgent } from '../data-plane/request-counts.ts';
 import type { FunctionHost } from '../lambda/function-host.ts';
 import type { LocalLog } from '../log.ts';
-import { region } from '../template/place.ts';
-import { failedOf, recordsOf } from './batch.ts';
+import { region } from '../template/endpoints.ts';
+import { failedMessageIds, recordsOf } from './batch.ts';
 import { TooManyRequestsException } from './lambda-limits.ts';
 import { createReceiver, type Receiver } from './receiver.ts';
 
@@ -99,7 +99,7 @@ async function runBatch(mapping: Mapping, messages: readonly Message[], receiver
   let failed: ReadonlySet<string>;
   try {
     const answer = await functions.invoke(mapping.functionId, { Records: recordsOf(messages, mapping.queueArn) });
-    failed = mapping.reportsFailures ? failedOf(answer, messages, mapping.fifo) : new Set();
+    failed = mapping.reportsFailures ? failedMessageIds(answer, messages, mapping.fifo) : new Set();
   } catch (error) {
     log(`${mapping.functionId}: a batch of ${mapping.queueName} failed`, error);
     return error instanceof TooManyRequestsException ? 'throttled' : 'invoked';

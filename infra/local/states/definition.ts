@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { unsupported } from '../template/unsupported.ts';
 
 /** About 24.8 days. Node.js fires longer timers immediately. */
-export const longestTimer = 2_147_483;
+export const maxTimerSeconds = 2_147_483;
 
 /** The parameter that passes a task's timeout to its handler. */
 export const timeoutField = 'lockkeeper:timeout';
@@ -56,12 +56,12 @@ export const tasksOf = ({ States }: Definition): Task[] =>
 /** Moves task timeouts into parameters. The library resolves `TimeoutSecondsPath` against parameters rather than state input, and defaults to one minute. */
 export function runnable(definition: Definition): Definition {
   const { TimeoutSeconds } = definition;
-  const bounded = TimeoutSeconds === undefined ? {} : { TimeoutSeconds: Math.min(TimeoutSeconds, longestTimer) };
-  const states = Object.entries(definition.States).map(([name, one]) => [name, one.Type === 'Task' ? keepingTime(one) : one]);
+  const bounded = TimeoutSeconds === undefined ? {} : { TimeoutSeconds: Math.min(TimeoutSeconds, maxTimerSeconds) };
+  const states = Object.entries(definition.States).map(([name, one]) => [name, one.Type === 'Task' ? withTimeoutParameter(one) : one]);
   return { ...definition, ...bounded, States: Object.fromEntries(states) };
 }
 
-function keepingTime({ TimeoutSecondsPath, TimeoutSeconds = longestTimer, Parameters = {}, ...task }: State): State {
+function withTimeoutParameter({ TimeoutSecondsPath, TimeoutSeconds = maxTimerSeconds, Parameters = {}, ...task }: State): State {
   const own = TimeoutSecondsPath === undefined ? { [timeoutField]: TimeoutSeconds } : { [`${timeoutField}.$`]: TimeoutSecondsPath };
-  return { ...task, TimeoutSeconds: longestTimer, Parameters: { ...Parameters, ...own } };
+  return { ...task, TimeoutSeconds: maxTimerSeconds, Parameters: { ...Parameters, ...own } };
 }

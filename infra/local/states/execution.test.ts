@@ -88,15 +88,15 @@ describe('an execution of the approval flow', () => {
 
   test('is inactive only while waiting for a token', async () => {
     const execution = start(asked);
-    expect(execution.moves()).toBe(true);
+    expect(execution.isActive()).toBe(true);
     await settled();
-    expect(execution.moves()).toBe(false);
+    expect(execution.isActive()).toBe(false);
     tokens.complete(String(sent[0]?.token), { output: { next: 'guard' } });
-    expect(execution.moves()).toBe(true);
+    expect(execution.isActive()).toBe(true);
     await settled();
-    expect([sent.length, execution.moves()]).toEqual([2, false]);
+    expect([sent.length, execution.isActive()]).toEqual([2, false]);
     await answer({ next: 'done' });
-    expect(execution.moves()).toBe(false);
+    expect(execution.isActive()).toBe(false);
   });
 
   test('records its transitions in order', async () => {
@@ -172,7 +172,7 @@ describe('a time-out', () => {
     const execution = start({ ...asked, expiresSeconds: 60 * day });
     await vi.advanceTimersByTimeAsync(20 * day * 1000);
     expect(execution.state().status).toBe('RUNNING');
-    expect(execution.moves()).toBe(false);
+    expect(execution.isActive()).toBe(false);
   });
 
   test.each([0, 1.5, 'soon'])('of %s seconds fails the execution', async (expiresSeconds) => {
@@ -195,7 +195,7 @@ describe('a failed send', () => {
     expect(second.token).not.toBe(first.token);
     expect(String(second['entered']) > String(first['entered'])).toBe(true);
     expect(tokens.complete(String(first.token), { output: {} })).toBe(false);
-    expect(execution.moves()).toBe(false);
+    expect(execution.isActive()).toBe(false);
   });
 
   test('fails the execution when retries run out', async () => {
@@ -230,7 +230,7 @@ describe('an execution that is stopped', () => {
     await execution.ended;
     sending.resolve();
     await settled();
-    expect([sent.length, execution.moves()]).toEqual([1, false]);
+    expect([sent.length, execution.isActive()]).toEqual([1, false]);
   });
 
   test('keeps its status if it had already ended', async () => {

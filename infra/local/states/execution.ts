@@ -1,7 +1,7 @@
 import type { StateMachine as Machine, StateMachineDefinition } from 'aws-local-stepfunctions';
-import { type Definition, longestTimer, runnable, tasksOf, timeoutField } from './definition.ts';
+import { type Definition, maxTimerSeconds, runnable, tasksOf, timeoutField } from './definition.ts';
 import { type Message, messageOf, waitsForToken } from './integrations.ts';
-import type { Answer, TaskTokens } from './task-tokens.ts';
+import type { TaskResult, TaskTokens } from './task-tokens.ts';
 
 export type Status = 'RUNNING' | 'SUCCEEDED' | 'FAILED' | 'ABORTED';
 
@@ -20,7 +20,7 @@ export interface Execution {
 export interface RunningExecution {
   state(): Execution;
   /** False once it has ended or while it waits for a token. */
-  moves(): boolean;
+  isActive(): boolean;
   /** Aborts the execution if it is still running. */
   stop(error?: string, cause?: string): void;
   /** Resolves when it has ended. */
@@ -43,7 +43,7 @@ const named = (name: string, message: string): Error => Object.assign(new Error(
 export function startExecution({ definition, tokens, send, now }: ExecutionParts, name: string, input: unknown): RunningExecution {
   const entered: string[] = [];
   let execution: Execution = { status: 'RUNNING', startedAt: now(), entered };
-  let wait: { parked: boolean; end(answer: Answer): void } | undefined;
+  let wait: { parked: boolean; end(answer: TaskResult): void } | undefined;
   let token: string | undefined;
 
   /** A token is created when the state's parameters read it, and consumed by that state's task. */
@@ -80,10 +80,10 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
 
   /** Starts waiting before sending, because the token may be completed before the send returns. */
   async function waitFor(awaited: string, seconds: number, sent: () => Promise<void>): Promise<unknown> {
-    const { promise, resolve } = Promise.withResolvers<Answer>();
+    const { promise, resolve } = Promise.withResolvers<TaskResult>();
     const mine = { parked: false, end: resolve };
     wait = mine;
-    const timer = setTimeout(() => resolve({ error: 'States.Timeout', cause: '' }), Math.min(seconds, longestTimer) * 1000);
+    const timer = setTimeout(() => resolve({ error: 'States.Timeout', cause: '' }), Math.min(seconds, maxTimerSeconds) * 1000);
     tokens.wait(awaited, (answer) => {
       wait = undefined;
       resolve(answer);
@@ -130,7 +130,7 @@ export function startExecution({ definition, tokens, send, now }: ExecutionParts
 
   return {
     state: () => execution,
-    moves: () => execution.status === 'RUNNING' && wait?.parked !== true,
+    isActive: () => execution.status === 'RUNNING' && wait?.parked !== true,
     stop(error, cause) {
       end({ status: 'ABORTED', ...(error === undefined ? {} : { error }), ...(cause === undefined ? {} : { cause }) });
       abort();

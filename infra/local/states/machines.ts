@@ -12,7 +12,7 @@ export interface Machine {
   readonly send: (message: Message) => Promise<void>;
 }
 
-export interface Started extends Execution {
+export interface StartedExecution extends Execution {
   readonly machineArn: string;
   readonly name: string;
   readonly input: unknown;
@@ -24,13 +24,13 @@ export interface Machines {
   add(arn: string, machine: Machine): void;
   /** The ARN of the new execution; `exists` when the name is taken, `no machine` when nothing has that ARN. */
   start(machineArn: string, name: string, input: unknown): { readonly arn: string; readonly startedAt: number } | 'exists' | 'no machine';
-  describe(executionArn: string): Started | undefined;
+  describe(executionArn: string): StartedExecution | undefined;
   /** Returns false for an unknown execution. */
   stopExecution(executionArn: string, error?: string, cause?: string): boolean;
   /** States that all executions have entered: each is a transition, which is what AWS charges for. */
   transitions(): number;
   /** Number of running executions that are not waiting for a token. */
-  moving(): number;
+  active(): number;
   stop(): Promise<void>;
 }
 
@@ -69,7 +69,7 @@ export function createMachines(log: LocalLog, now: () => number = Date.now): Mac
       return found !== undefined;
     },
     transitions: () => running().reduce((sum, one) => sum + one.state().entered.length, 0),
-    moving: () => running().filter((one) => one.moves()).length,
+    active: () => running().filter((one) => one.isActive()).length,
     async stop() {
       for (const one of running()) one.stop();
       await Promise.all(running().map((one) => one.ended));

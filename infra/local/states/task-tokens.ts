@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto';
 
-export type Answer = { readonly output: unknown } | { readonly error: string; readonly cause: string };
+export type TaskResult = { readonly output: unknown } | { readonly error: string; readonly cause: string };
 
 /** Tracks tasks that are waiting for a callback. */
 export interface TaskTokens {
   fresh(): string;
   /** The callback runs once, on the first completion. */
-  wait(token: string, answered: (answer: Answer) => void): void;
+  wait(token: string, onResult: (result: TaskResult) => void): void;
   /** Returns false if no task is waiting for the token. */
-  complete(token: string, answer: Answer): boolean;
+  complete(token: string, result: TaskResult): boolean;
   forget(token: string): void;
 }
 
@@ -18,15 +18,15 @@ const prefix = 'local-task-';
 export const isTaskToken = (text: string): boolean => text.startsWith(prefix);
 
 export function createTaskTokens(): TaskTokens {
-  const waiting = new Map<string, (answer: Answer) => void>();
+  const waiting = new Map<string, (result: TaskResult) => void>();
   return {
     fresh: () => prefix + randomUUID(),
-    wait: (token, answered) => void waiting.set(token, answered),
-    complete(token, answer) {
-      const answered = waiting.get(token);
+    wait: (token, onResult) => void waiting.set(token, onResult),
+    complete(token, result) {
+      const onResult = waiting.get(token);
       waiting.delete(token);
-      answered?.(answer);
-      return answered !== undefined;
+      onResult?.(result);
+      return onResult !== undefined;
     },
     forget: (token) => void waiting.delete(token),
   };

@@ -1,6 +1,6 @@
 import type { Identity, Resource, ResourceKind } from '../resources/kind.ts';
+import { account, arn, type Endpoints, region, stackName } from './endpoints.ts';
 import { type Lookup, noValue, resolve } from './intrinsics.ts';
-import { account, arn, type Place, region, stackName } from './place.ts';
 import type { Declaration, Template } from './template.ts';
 import { unsupported } from './unsupported.ts';
 
@@ -19,7 +19,12 @@ export interface StackModel {
  *
  * @throws LockkeeperError TEMPLATE_UNSUPPORTED with the logical id, for an unknown resource type, reference or attribute.
  */
-export function modelOf(template: Template, kinds: ReadonlyMap<string, ResourceKind>, place: Place, parameters: Readonly<Record<string, string>>): StackModel {
+export function modelOf(
+  template: Template,
+  kinds: ReadonlyMap<string, ResourceKind>,
+  place: Endpoints,
+  parameters: Readonly<Record<string, string>>,
+): StackModel {
   const identities = new Map<string, Identity>();
   const lookup = lookupIn(template, parameters, identity, place);
   const present = Object.entries(template.Resources).filter(([, declaration]) => !declaration.Condition || lookup.condition(declaration.Condition));
@@ -62,7 +67,7 @@ function resourceOf(id: string, declaration: Declaration, kind: ResourceKind, id
   };
 }
 
-function lookupIn(template: Template, parameters: Readonly<Record<string, string>>, identity: (id: string) => Identity, place: Place): Lookup {
+function lookupIn(template: Template, parameters: Readonly<Record<string, string>>, identity: (id: string) => Identity, place: Endpoints): Lookup {
   const pseudo: Readonly<Record<string, unknown>> = {
     'AWS::Region': region,
     'AWS::AccountId': account,

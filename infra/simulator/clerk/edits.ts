@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { edit } from '../control/edit.ts';
-import { one } from '../control/places.ts';
-import type { Scene } from '../world/world.ts';
+import { findOrThrow } from '../control/lookup.ts';
+import type { SimContext } from '../state/world.ts';
 import { addRedirect } from './redirects.ts';
 import type { ClerkRedirect } from './state.ts';
 
@@ -24,11 +24,11 @@ export const clerkEdits = {
   }),
 } as const;
 
-function redirectIn(scene: Scene, wanted: string): ClerkRedirect {
-  return one(`redirect URL ${wanted}`, scene.world.clerk.redirects, (each) => each.url === wanted);
+function redirectIn(scene: SimContext, wanted: string): ClerkRedirect {
+  return findOrThrow(`redirect URL ${wanted}`, scene.world.clerk.redirects, (each) => each.url === wanted);
 }
 
-function take(scene: Scene, wanted: string): ClerkRedirect {
+function take(scene: SimContext, wanted: string): ClerkRedirect {
   const { redirects } = scene.world.clerk;
   const found = redirectIn(scene, wanted);
   redirects.splice(redirects.indexOf(found), 1);

@@ -11,15 +11,16 @@
  * - C6 Delete returns 200 `{object, id, deleted}`, or 404 `resource_not_found`. Verified.
  * - C7 The list applies to sign-in from native apps. Verified.
  */
-import type { Answer, Incoming } from '../wire/answer.ts';
-import { numberOf, stringOf } from '../wire/answer.ts';
+
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { numberOf, stringOf } from '../wire/message.ts';
 import type { Routes } from '../wire/router.ts';
-import type { Scene } from '../world/world.ts';
 import { clerkError } from './errors.ts';
 import { addRedirect } from './redirects.ts';
 import type { ClerkRedirect } from './state.ts';
 
-export const clerkRoutes: Routes<Scene> = {
+export const clerkRoutes: Routes<SimContext> = {
   'GET /redirect_urls': list,
   'POST /redirect_urls': create,
   'GET /redirect_urls/:id': (request, scene) => onRedirect(request, scene, (redirect) => ({ status: 200, body: redirectShape(redirect) })),
@@ -45,7 +46,7 @@ function redirectShape(redirect: ClerkRedirect): unknown {
   return { object: 'redirect_url', id: redirect.id, url: redirect.url, created_at: redirect.createdAt, updated_at: redirect.updatedAt };
 }
 
-function list(request: Incoming, scene: Scene): Answer {
+function list(request: SimRequest, scene: SimContext): SimResponse {
   const limit = numberOf(request.query, 'limit', 10, 1, 500);
   const offset = numberOf(request.query, 'offset', 0, 0, Number.MAX_SAFE_INTEGER);
   const newestFirst = scene.world.clerk.redirects.toReversed();
@@ -54,7 +55,7 @@ function list(request: Incoming, scene: Scene): Answer {
   return { status: 200, body: wrapped ? { data: page, total_count: newestFirst.length } : page };
 }
 
-function create(request: Incoming, scene: Scene): Answer {
+function create(request: SimRequest, scene: SimContext): SimResponse {
   const url = stringOf(request.body, 'url');
   if (url === undefined || url === '') return clerkError(422, 'form_param_missing', 'url must be included.');
   if (!URL.canParse(url)) return clerkError(422, 'form_param_format_invalid', 'url must be a valid url.');
@@ -62,7 +63,7 @@ function create(request: Incoming, scene: Scene): Answer {
   return { status: 200, body: redirectShape(addRedirect(scene, url)) };
 }
 
-function onRedirect(request: Incoming, scene: Scene, then: (redirect: ClerkRedirect) => Answer): Answer {
+function onRedirect(request: SimRequest, scene: SimContext, then: (redirect: ClerkRedirect) => SimResponse): SimResponse {
   const found = scene.world.clerk.redirects.find((each) => each.id === request.params['id']);
   return found === undefined ? clerkError(404, 'resource_not_found', 'Resource not found.') : then(found);
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ask, at } from '../ask.ts';
+import { at, sendRequest } from '../ask.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 
@@ -15,9 +15,9 @@ beforeEach(async () => {
 afterEach(() => sim.stop());
 
 const branches = (): string => `${sim.urls.neon}/projects/${demo.neonProject}/branches`;
-const createBranch = (name: string) => ask('POST', branches(), { branch: { name } });
+const createBranch = (name: string) => sendRequest('POST', branches(), { branch: { name } });
 const names = (): string[] => sim.state().neon.projects.flatMap((project) => project.branches.map((branch) => branch.name));
-const rule = (body: unknown) => ask('POST', `${sim.controlUrl}/rules`, body);
+const rule = (body: unknown) => sendRequest('POST', `${sim.controlUrl}/rules`, body);
 
 describe('fault injection', () => {
   it('fails the next ones with a status and a Retry-After, and does not perform them', async () => {
@@ -35,7 +35,7 @@ describe('fault injection', () => {
   it('takes a date for Retry-After as it is', async () => {
     const date = 'Wed, 21 Oct 2026 07:28:00 GMT';
     await rule({ provider: 'clerk', on: 'GET /redirect_urls', fail: { status: 503, retryAfter: date } });
-    const answer = await ask('GET', `${sim.urls.clerk}/redirect_urls`);
+    const answer = await sendRequest('GET', `${sim.urls.clerk}/redirect_urls`);
     expect(answer.headers.get('retry-after')).toBe(date);
     expect(at(answer.json, 'errors', 0, 'code')).toBe('internal_clerk_error');
   });
@@ -58,7 +58,7 @@ describe('fault injection', () => {
     const client = new AbortController();
     const answer = fetch(branches(), { method: 'POST', headers: { authorization: 'Bearer t' }, signal: client.signal });
     await expect.poll(() => sim.writes()).toHaveLength(1);
-    expect((await ask('GET', branches())).status).toBe(200);
+    expect((await sendRequest('GET', branches())).status).toBe(200);
     client.abort();
     await expect(answer).rejects.toThrow(/aborted/);
     expect(names()).toEqual(['main']);
@@ -70,7 +70,7 @@ describe('fault injection', () => {
     const answer = createBranch('parked');
     await sim.control.untilHeld();
     expect(names()).toEqual(['main']);
-    expect((await ask('POST', `${sim.controlUrl}/release`)).json).toEqual({ released: 1 });
+    expect((await sendRequest('POST', `${sim.controlUrl}/release`)).json).toEqual({ released: 1 });
     expect((await answer).status).toBe(201);
     expect(names()).toEqual(['main', 'parked']);
   });
@@ -79,7 +79,7 @@ describe('fault injection', () => {
     await rule({ provider: 'neon', hold: true, times: 2 });
     const first = createBranch('a').catch(() => 'cut off');
     await sim.control.untilHeld();
-    await ask('POST', `${sim.controlUrl}/reset`);
+    await sendRequest('POST', `${sim.controlUrl}/reset`);
     expect(await first).toBe('cut off');
     await rule({ provider: 'neon', hold: true });
     const second = createBranch('b').catch(() => 'cut off');
@@ -111,7 +111,7 @@ describe('fault injection', () => {
     ['null', /^null$/],
   ])('returns a malformed 200: %s', async (nonsense, expected) => {
     await rule({ provider: 'neon', on: 'GET /projects/*/branches', nonsense });
-    const answer = await ask('GET', branches());
+    const answer = await sendRequest('GET', branches());
     expect(answer.status).toBe(200);
     expect(answer.text).toMatch(expected);
     expect(Array.isArray(at(answer.json, 'branches'))).toBe(false);
@@ -121,7 +121,7 @@ describe('fault injection', () => {
     await rule({ provider: 'neon', on: 'GET /projects/*/branches', latencyMs: 60 });
     const elapsed = Promise.withResolvers<void>();
     delay.mockReturnValueOnce(elapsed.promise);
-    const answer = ask('GET', branches());
+    const answer = sendRequest('GET', branches());
     await expect.poll(() => delay.mock.calls).toEqual([[60]]);
     expect(sim.requests()).toMatchObject([{ status: undefined }]);
     elapsed.resolve();
@@ -130,7 +130,7 @@ describe('fault injection', () => {
 
   it('clears all rules', async () => {
     await rule({ provider: 'neon', drop: true, times: 100 });
-    await ask('DELETE', `${sim.controlUrl}/rules`);
+    await sendRequest('DELETE', `${sim.controlUrl}/rules`);
     expect((await createBranch('fine')).status).toBe(201);
   });
 });
@@ -139,11 +139,11 @@ describe('the control endpoint', () => {
   it('returns 400 with the valid options for an unknown key', async () => {
     const answers = await Promise.all([
       rule({ latncyMs: 3 }),
-      ask('POST', `${sim.controlUrl}/settings`, { neon: { pagesize: 3 } }),
-      ask('POST', `${sim.controlUrl}/edit`, { edit: 'neon.renam' }),
-      ask('POST', `${sim.controlUrl}/edit`, { edit: 'neon.rename', branch: 'main', two: 'b' }),
-      ask('GET', `${sim.controlUrl}/writes?provider=netlify`),
-      ask('POST', `${sim.controlUrl}/explode`),
+      sendRequest('POST', `${sim.controlUrl}/settings`, { neon: { pagesize: 3 } }),
+      sendRequest('POST', `${sim.controlUrl}/edit`, { edit: 'neon.renam' }),
+      sendRequest('POST', `${sim.controlUrl}/edit`, { edit: 'neon.rename', branch: 'main', two: 'b' }),
+      sendRequest('GET', `${sim.controlUrl}/writes?provider=netlify`),
+      sendRequest('POST', `${sim.controlUrl}/explode`),
     ]);
     expect(answers.map((answer) => answer.status)).toEqual([400, 400, 400, 400, 400, 400]);
     const errors = answers.map((answer) => String(at(answer.json, 'error')));
@@ -153,28 +153,28 @@ describe('the control endpoint', () => {
   });
 
   it('says what an edit could not find', async () => {
-    const answer = await ask('POST', `${sim.controlUrl}/edit`, { edit: 'neon.rename', branch: 'nothing', to: 'b' });
+    const answer = await sendRequest('POST', `${sim.controlUrl}/edit`, { edit: 'neon.rename', branch: 'nothing', to: 'b' });
     expect(answer).toMatchObject({ status: 400, json: { error: `there is no branch nothing in ${demo.neonProject}` } });
   });
 
   it('filters the write log by provider and sequence number', async () => {
     await createBranch('one');
-    await ask('POST', `${sim.urls.clerk}/redirect_urls`, { url: 'https://a.example/cb' });
-    await ask('GET', branches());
-    const all = (await ask('GET', `${sim.controlUrl}/writes`)).json;
+    await sendRequest('POST', `${sim.urls.clerk}/redirect_urls`, { url: 'https://a.example/cb' });
+    await sendRequest('GET', branches());
+    const all = (await sendRequest('GET', `${sim.controlUrl}/writes`)).json;
     expect(all).toMatchObject([
       { at: 1, provider: 'neon', method: 'POST', path: `/projects/${demo.neonProject}/branches`, status: 201, performed: true },
       { at: 2, provider: 'clerk', path: '/redirect_urls' },
     ]);
     expect(at(all, 0, 'bodyHash')).toMatch(/^[0-9a-f]{64}$/);
-    expect((await ask('GET', `${sim.controlUrl}/writes?provider=clerk`)).json).toMatchObject([{ at: 2 }]);
-    expect((await ask('GET', `${sim.controlUrl}/writes?since=1`)).json).toMatchObject([{ at: 2 }]);
+    expect((await sendRequest('GET', `${sim.controlUrl}/writes?provider=clerk`)).json).toMatchObject([{ at: 2 }]);
+    expect((await sendRequest('GET', `${sim.controlUrl}/writes?since=1`)).json).toMatchObject([{ at: 2 }]);
   });
 
   it('gives out every request with its body', async () => {
-    await ask('POST', `${sim.urls.clerk}/redirect_urls`, { url: 'https://secret.example' });
-    await ask('GET', `${sim.urls.clerk}/redirect_urls?limit=3`);
-    expect((await ask('GET', `${sim.controlUrl}/requests`)).json).toMatchObject([
+    await sendRequest('POST', `${sim.urls.clerk}/redirect_urls`, { url: 'https://secret.example' });
+    await sendRequest('GET', `${sim.urls.clerk}/redirect_urls?limit=3`);
+    expect((await sendRequest('GET', `${sim.controlUrl}/requests`)).json).toMatchObject([
       { method: 'POST', body: '{"url":"https://secret.example"}' },
       { method: 'GET', query: 'limit=3', body: '' },
     ]);
@@ -182,13 +182,13 @@ describe('the control endpoint', () => {
 
   it('exports and imports state', async () => {
     await createBranch('kept');
-    const state = (await ask('GET', `${sim.controlUrl}/state`)).json;
-    await ask('POST', `${sim.controlUrl}/reset`);
+    const state = (await sendRequest('GET', `${sim.controlUrl}/state`)).json;
+    await sendRequest('POST', `${sim.controlUrl}/reset`);
     expect(names()).toEqual(['main']);
     expect(sim.writes()).toEqual([]);
-    await ask('POST', `${sim.controlUrl}/reset`, { state });
+    await sendRequest('POST', `${sim.controlUrl}/reset`, { state });
     expect(names()).toEqual(['main', 'kept']);
-    expect((await ask('POST', `${sim.controlUrl}/reset`, { state: { format: 9 } })).status).toBe(400);
+    expect((await sendRequest('POST', `${sim.controlUrl}/reset`, { state: { format: 9 } })).status).toBe(400);
   });
 
   it('answers 401 in each provider’s own shape when there is no token', async () => {

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { Cloud } from '../cloud.ts';
 import { type Delivery, deliver } from '../github/deliver.ts';
-import { noteDelivery } from '../github/deliveries.ts';
+import { recordDelivery } from '../github/deliveries.ts';
 import { type Webhook, type WebhookInput, type WebhookKind, webhookOf } from '../github/webhook.ts';
 import { demoSeed } from '../seed.ts';
+import type { SimContext, SimState } from '../state/world.ts';
 import type { RuleInput } from '../wire/rule.ts';
 import { addRule, dropRules } from '../wire/rulebook.ts';
-import type { Scene, World } from '../world/world.ts';
 import { type EditInput, type EditName, type EditOutput, edits } from './edits.ts';
 import { applySettings, type SettingsInput } from './settings.ts';
 
@@ -36,7 +36,7 @@ export interface Control {
   /** Performs the redeliveries that the App has requested. */
   tellAgain(): Promise<Delivery[]>;
   /** Replaces the state and clears rules, logs and held requests. */
-  reset(state?: World): void;
+  reset(state?: SimState): void;
 }
 
 export function controlOf(cloud: Cloud): Control {
@@ -44,7 +44,7 @@ export function controlOf(cloud: Cloud): Control {
   return {
     rule: (rule) => addRule(cloud.book, rule),
     clear: (ids) => dropRules(cloud.book, ids),
-    release: () => cloud.letGo(true),
+    release: () => cloud.releaseHeld(true),
     held: () => cloud.held.length,
     untilHeld: (count = 1) =>
       new Promise((resolve) => {
@@ -73,13 +73,13 @@ export function controlOf(cloud: Cloud): Control {
     deliver: async (to, hook, secret, id) => {
       const delivery = await deliver(to, hook, secret, id);
       sent.push({ to, hook, secret, id: delivery.id });
-      noteDelivery(cloud.scene(), hook, delivery.id, delivery.status);
+      recordDelivery(cloud.scene(), hook, delivery.id, delivery.status);
       return delivery;
     },
     lose: (to, hook, secret) => {
       const id = randomUUID();
       sent.push({ to, hook, secret, id });
-      noteDelivery(cloud.scene(), hook, id, 502);
+      recordDelivery(cloud.scene(), hook, id, 502);
       cloud.keep();
       return id;
     },
@@ -90,7 +90,7 @@ export function controlOf(cloud: Cloud): Control {
       const told: Delivery[] = [];
       for (const { to, hook, secret, id } of sent.filter((each) => guids.includes(each.id))) {
         const delivery = await deliver(to, hook, secret, id);
-        noteDelivery(cloud.scene(), hook, id, delivery.status, true);
+        recordDelivery(cloud.scene(), hook, id, delivery.status, true);
         told.push(delivery);
       }
       return told;
@@ -107,8 +107,8 @@ export function controlOf(cloud: Cloud): Control {
   };
 }
 
-function applyEdit<Name extends EditName>(name: Name, input: EditInput<Name>, at: Scene): EditOutput<Name> {
+function applyEdit<Name extends EditName>(name: Name, input: EditInput<Name>, at: SimContext): EditOutput<Name> {
   const { input: schema, apply } = edits[name];
   // The name ties input and output together, which the compiler cannot follow through the union of all edits.
-  return (apply as (input: unknown, scene: Scene) => EditOutput<Name>)(schema.parse(input), at);
+  return (apply as (input: unknown, scene: SimContext) => EditOutput<Name>)(schema.parse(input), at);
 }

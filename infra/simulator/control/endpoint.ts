@@ -1,15 +1,15 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { ZodError, z } from 'zod';
 import type { Sim } from '../sim.ts';
-import type { Answer } from '../wire/answer.ts';
-import { objectOf } from '../wire/answer.ts';
+import { parseState } from '../state/file.ts';
 import type { LogQuery } from '../wire/log.ts';
+import type { SimResponse } from '../wire/message.ts';
+import { objectOf } from '../wire/message.ts';
 import { type Provider, providers, type RuleInput } from '../wire/rule.ts';
-import type { StandingRule } from '../wire/rulebook.ts';
+import type { ActiveRule } from '../wire/rulebook.ts';
 import { respond } from '../wire/server.ts';
-import { worldOf } from '../world/file.ts';
 import { type EditName, edits } from './edits.ts';
-import { NoSuchThing } from './places.ts';
+import { NotFoundError } from './lookup.ts';
 import type { SettingsInput } from './settings.ts';
 
 type Controlled = Pick<Sim, 'control' | 'state' | 'writes' | 'requests' | 'urls'>;
@@ -31,7 +31,7 @@ const commands = {
 } as const;
 
 /** The control endpoint. It has no authentication, because it listens only on 127.0.0.1. */
-export function controlServer(sim: Controlled, rules: () => readonly StandingRule[]): Server {
+export function controlServer(sim: Controlled, rules: () => readonly ActiveRule[]): Server {
   return createServer((message, response) => {
     void read(message)
       .then((text) => answerTo(sim, rules, message, text))
@@ -39,7 +39,7 @@ export function controlServer(sim: Controlled, rules: () => readonly StandingRul
   });
 }
 
-async function answerTo(sim: Controlled, rules: () => readonly StandingRule[], message: IncomingMessage, text: string): Promise<Answer> {
+async function answerTo(sim: Controlled, rules: () => readonly ActiveRule[], message: IncomingMessage, text: string): Promise<SimResponse> {
   const url = new URL(message.url ?? '/', 'http://sim');
   try {
     return { status: 200, body: await command(sim, rules, `${message.method} ${url.pathname}`, url.searchParams, text === '' ? {} : JSON.parse(text)) };
@@ -48,7 +48,7 @@ async function answerTo(sim: Controlled, rules: () => readonly StandingRule[], m
   }
 }
 
-function command(sim: Controlled, rules: () => readonly StandingRule[], name: string, query: URLSearchParams, body: unknown): unknown {
+function command(sim: Controlled, rules: () => readonly ActiveRule[], name: string, query: URLSearchParams, body: unknown): unknown {
   const { control } = sim;
   switch (name) {
     case 'GET /_control':
@@ -77,25 +77,25 @@ function command(sim: Controlled, rules: () => readonly StandingRule[], name: st
       return redeliver(sim, body);
     case 'POST /_control/reset': {
       const { state } = z.strictObject({ state: z.unknown().optional() }).parse(body);
-      control.reset(state === undefined ? undefined : worldOf(state));
+      control.reset(state === undefined ? undefined : parseState(state));
       return {};
     }
     default:
-      throw new NoSuchThing(`there is no ${name}`);
+      throw new NotFoundError(`there is no ${name}`);
   }
 }
 
 async function redeliver({ control }: Controlled, body: unknown): Promise<unknown> {
   const { id } = z.strictObject({ id: z.string().optional() }).parse(body);
   const delivery = await control.redeliver(id);
-  if (delivery === undefined) throw new NoSuchThing(id === undefined ? 'no webhook was delivered yet' : `no webhook was delivered under ${id}`);
+  if (delivery === undefined) throw new NotFoundError(id === undefined ? 'no webhook was delivered yet' : `no webhook was delivered under ${id}`);
   return delivery;
 }
 
 function doEdit(sim: Controlled, body: unknown): unknown {
   const { edit: name, ...input } = objectOf(body) ?? {};
   if (typeof name !== 'string' || !Object.hasOwn(edits, name))
-    throw new NoSuchThing(`there is no edit ${String(name)}; there is: ${Object.keys(edits).join(', ')}`);
+    throw new NotFoundError(`there is no edit ${String(name)}; there is: ${Object.keys(edits).join(', ')}`);
   return sim.control.edit(name as EditName, input as never);
 }
 
@@ -103,7 +103,7 @@ function logQuery(query: URLSearchParams): LogQuery {
   const provider = query.get('provider');
   const since = query.get('since');
   if (provider !== null && !providers.includes(provider as Provider))
-    throw new NoSuchThing(`there is no provider ${provider}; there is: ${providers.join(', ')}`);
+    throw new NotFoundError(`there is no provider ${provider}; there is: ${providers.join(', ')}`);
   return { provider: provider === null ? undefined : (provider as Provider), since: since === null ? undefined : Number(since) };
 }
 

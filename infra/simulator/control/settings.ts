@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { World } from '../world/world.ts';
+import type { SimState } from '../state/world.ts';
 
 const pageSize = z.int().min(1).optional();
 const unknownProjects = z.enum(['refuse', 'make']).optional();
@@ -44,7 +44,7 @@ export const settingsSchema = z.strictObject({
 
 export type SettingsInput = z.input<typeof settingsSchema>;
 
-export function applySettings(world: World, input: SettingsInput): void {
+export function applySettings(world: SimState, input: SettingsInput): void {
   const given = settingsSchema.parse(input);
   Object.assign(world.neon.settings, present(given.neon));
   Object.assign(world.vercel.settings, present(given.vercel));

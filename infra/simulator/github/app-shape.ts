@@ -1,7 +1,7 @@
-import type { Json } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
-import { accountShape, nodeId } from './people.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
+import { accountShape, nodeId } from './accounts.ts';
 import type { Repository } from './state.ts';
 
 export const permissions = {
@@ -20,11 +20,11 @@ export const events = ['check_run', 'check_suite', 'deployment_status', 'issue_c
 const founded = Date.UTC(2026, 0, 5, 9);
 
 /** The account under which the app writes. */
-export function botOf(scene: Scene): string {
+export function botOf(scene: SimContext): string {
   return `${scene.world.github.app.slug}[bot]`;
 }
 
-export function appShape(scene: Scene): Json {
+export function appShape(scene: SimContext): Json {
   const { app } = scene.world.github;
   return {
     id: app.id,
@@ -43,7 +43,7 @@ export function appShape(scene: Scene): Json {
   };
 }
 
-export function installationShape(scene: Scene, repository: Repository): Json {
+export function installationShape(scene: SimContext, repository: Repository): Json {
   const { app } = scene.world.github;
   const api = scene.urls.github;
   const account = accountShape(api, repository.owner, true);

@@ -1,8 +1,8 @@
-import type { Answer, Incoming } from '../wire/answer.ts';
-import { objectOf } from '../wire/answer.ts';
-import { alphanumeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
+import { alphanumeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { objectOf } from '../wire/message.ts';
 import { appShape, installationShape, permissions } from './app-shape.ts';
 import { githubError, notFound } from './errors.ts';
 import { repositoryShape } from './repository-shape.ts';
@@ -11,26 +11,26 @@ import type { Repository } from './state.ts';
 /** How long an installation token works, in milliseconds. */
 const lifetime = 3_600_000;
 
-export function getApp(_request: Incoming, scene: Scene): Answer {
+export function getApp(_request: SimRequest, scene: SimContext): SimResponse {
   return { status: 200, body: appShape(scene) };
 }
 
-export function getHookConfig(_request: Incoming, { world }: Scene): Answer {
+export function getHookConfig(_request: SimRequest, { world }: SimContext): SimResponse {
   const { hook = { url: '' } } = world.github;
   return { status: 200, body: { content_type: 'json', insecure_ssl: '0', secret: '********', ...hook } };
 }
 
 /** Returns one installation, on the repository owner's account. */
-export function listInstallations(_request: Incoming, scene: Scene): Answer {
+export function listInstallations(_request: SimRequest, scene: SimContext): SimResponse {
   const [first] = scene.world.github.repositories.filter((each) => each.installed);
   return { status: 200, body: first === undefined ? [] : [installationShape(scene, first)] };
 }
 
-export function getInstallation(_request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getInstallation(_request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   return repository.installed ? { status: 200, body: installationShape(scene, repository) } : notFound();
 }
 
-export function createToken(request: Incoming, scene: Scene): Answer {
+export function createToken(request: SimRequest, scene: SimContext): SimResponse {
   const { github, source } = scene.world;
   if (Number(request.params['installation']) !== github.app.installationId) return notFound();
   const wanted = objectOf(request.body) ?? {};

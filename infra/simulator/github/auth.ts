@@ -1,13 +1,13 @@
-import type { Answer, Incoming } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { githubError } from './errors.ts';
 import { codeloadPath } from './tarball.ts';
 
 /** GitHub allows ten minutes, plus one for clock drift. */
-const longest = 660;
+const maxJwtSeconds = 660;
 
 /** Returns an authentication error, if any. App routes require a JWT. Others accept any token except an expired installation token. */
-export function refuseGitHub(request: Incoming, scene: Scene): Answer | undefined {
+export function refuseGitHub(request: SimRequest, scene: SimContext): SimResponse | undefined {
   if (request.path.startsWith(codeloadPath)) return undefined;
   const [, token] = /^(?:bearer|token) (\S+)$/i.exec(request.headers['authorization'] ?? '') ?? [];
   if (token === undefined) return githubError(401, 'Requires authentication');
@@ -38,10 +38,11 @@ function claimsOf(token: string): Claims | undefined {
   }
 }
 
-function outOfDate(claims: Claims, now: number): Answer | undefined {
+function outOfDate(claims: Claims, now: number): SimResponse | undefined {
   if (claims.exp <= now)
     return githubError(401, "'Expiration time' claim ('exp') must be a numeric value representing the future time at which the assertion expires");
-  if (claims.exp - claims.iat > longest || claims.exp - now > longest) return githubError(401, "'Expiration time' claim ('exp') is too far in the future");
+  if (claims.exp - claims.iat > maxJwtSeconds || claims.exp - now > maxJwtSeconds)
+    return githubError(401, "'Expiration time' claim ('exp') is too far in the future");
   if (claims.iat > now + 60) return githubError(401, "'Issued at' claim ('iat') must be an Integer representing the time that the assertion was issued");
   return undefined;
 }

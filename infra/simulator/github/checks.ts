@@ -1,31 +1,31 @@
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { objectOf, stringOf } from '../wire/answer.ts';
-import { numeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
+import { numeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { objectOf, stringOf } from '../wire/message.ts';
+import { nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
 import { resolve } from './commits.ts';
 import { githubError, invalid, notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
-import { nodeId } from './people.ts';
 import { pullsWith } from './pulls.ts';
 import type { CheckAction, CheckRun, Repository } from './state.ts';
 
 /** The longest summary and text, in UTF-8 bytes. */
-const longest = 65_535;
+const maxOutputBytes = 65_535;
 /** GitHub's limits on check run buttons. */
-const mostActions = 3;
-const longestOf = { label: 20, description: 40, identifier: 20 } as const;
+const maxActions = 3;
+const maxLengths = { label: 20, description: 40, identifier: 20 } as const;
 const conclusions = ['action_required', 'cancelled', 'failure', 'neutral', 'success', 'skipped', 'stale', 'timed_out'];
 const statuses = ['queued', 'in_progress', 'completed', 'waiting', 'requested', 'pending'];
 
-export function createCheck(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function createCheck(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const name = stringOf(request.body, 'name');
   const sha = stringOf(request.body, 'head_sha');
   if (name === undefined || name === '') return invalid('CheckRun', 'name', 'missing_field');
   if (sha === undefined) return invalid('CheckRun', 'head_sha', 'missing_field');
   if (repository.commits[sha] === undefined) return githubError(422, `No commit found for SHA: ${sha}`);
-  const wrong = complaint(request.body, true);
+  const wrong = validate(request.body, true);
   if (wrong !== undefined) return wrong;
   const check: CheckRun = {
     id: numeric(scene.world.source, 31_000_000_000),
@@ -46,22 +46,22 @@ export function createCheck(request: Incoming, scene: Scene, repository: Reposit
   return { status: 201, body: checkShape(scene, repository, check) };
 }
 
-export function updateCheck(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function updateCheck(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const check = checkOf(request, repository);
   if (check === undefined) return notFound();
-  const wrong = complaint(request.body, false);
+  const wrong = validate(request.body, false);
   if (wrong !== undefined) return wrong;
   write(scene, check, request.body);
   return { status: 200, body: checkShape(scene, repository, check) };
 }
 
-export function getCheck(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getCheck(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const check = checkOf(request, repository);
   return check === undefined ? notFound() : { status: 200, body: checkShape(scene, repository, check) };
 }
 
 /** Lists a commit's check runs, newest first. The default `filter=latest` keeps one per name. */
-export function listChecks(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function listChecks(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const { query } = request;
   const commit = resolve(repository, request.params['ref'] ?? '');
   if (commit === undefined) return githubError(422, `No commit found for SHA: ${request.params['ref']}`);
@@ -82,31 +82,31 @@ export const latestChecks = (checks: readonly CheckRun[] = []): CheckRun[] => [
   ...new Map(checks.map((check) => [`${check.sha} ${check.name}`, check])).values(),
 ];
 
-function complaint(body: unknown, fresh: boolean): Answer | undefined {
+function validate(body: unknown, fresh: boolean): SimResponse | undefined {
   const given = objectOf(body) ?? {};
   const { status, conclusion } = given;
   if (status !== undefined && !statuses.includes(String(status))) return invalid('CheckRun', 'status', 'invalid');
   if (conclusion !== undefined && !conclusions.includes(String(conclusion))) return invalid('CheckRun', 'conclusion', 'invalid');
   if (status === 'completed' && conclusion === undefined) return invalid('CheckRun', 'conclusion', 'missing_field');
-  const wrong = actionsComplaint(given['actions']);
+  const wrong = validateActions(given['actions']);
   if (wrong !== undefined) return wrong;
   if (given['output'] === undefined) return undefined;
   const output = objectOf(given['output']);
   if (stringOf(output, 'summary') === undefined) return invalid('CheckRun', 'summary', 'missing_field');
   if (fresh && stringOf(output, 'title') === undefined) return invalid('CheckRun', 'title', 'missing_field');
   for (const field of ['title', 'summary', 'text']) {
-    if (Buffer.byteLength(stringOf(output, field) ?? '') > longest) {
-      return invalid('CheckRun', field, 'custom', `${field} exceeds a maximum bytesize of ${longest}`);
+    if (Buffer.byteLength(stringOf(output, field) ?? '') > maxOutputBytes) {
+      return invalid('CheckRun', field, 'custom', `${field} exceeds a maximum bytesize of ${maxOutputBytes}`);
     }
   }
   return undefined;
 }
 
-function actionsComplaint(actions: unknown): Answer | undefined {
+function validateActions(actions: unknown): SimResponse | undefined {
   if (actions === undefined) return undefined;
-  if (!Array.isArray(actions) || actions.length > mostActions) return invalid('CheckRun', 'actions', 'invalid', `Only ${mostActions} actions are allowed`);
+  if (!Array.isArray(actions) || actions.length > maxActions) return invalid('CheckRun', 'actions', 'invalid', `Only ${maxActions} actions are allowed`);
   for (const action of actions) {
-    for (const [field, most] of Object.entries(longestOf)) {
+    for (const [field, most] of Object.entries(maxLengths)) {
       const text = stringOf(action, field);
       if (text === undefined || text === '' || [...text].length > most)
         return invalid('CheckRun', 'actions', 'invalid', `${field} takes 1 to ${most} characters`);
@@ -115,7 +115,7 @@ function actionsComplaint(actions: unknown): Answer | undefined {
   return undefined;
 }
 
-function write(scene: Scene, check: CheckRun, body: unknown): void {
+function write(scene: SimContext, check: CheckRun, body: unknown): void {
   const conclusion = stringOf(body, 'conclusion');
   const output = objectOf(objectOf(body)?.['output']);
   check.name = stringOf(body, 'name') ?? check.name;
@@ -133,11 +133,11 @@ function write(scene: Scene, check: CheckRun, body: unknown): void {
   if (Array.isArray(actions)) check.actions = actions as CheckAction[];
 }
 
-function checkOf(request: Incoming, repository: Repository): CheckRun | undefined {
+function checkOf(request: SimRequest, repository: Repository): CheckRun | undefined {
   return repository.checks.find((each) => each.id === Number(request.params['check']));
 }
 
-export function checkShape(scene: Scene, repository: Repository, check: CheckRun): Json {
+export function checkShape(scene: SimContext, repository: Repository, check: CheckRun): Json {
   const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
   const html = `https://github.com/${repository.owner}/${repository.name}/runs/${check.id}`;
   return {
@@ -168,7 +168,7 @@ export function checkShape(scene: Scene, repository: Repository, check: CheckRun
   };
 }
 
-function minimalPull(scene: Scene, repository: Repository, id: number, number: number, branch: string, head: string, base: string): Json {
+function minimalPull(scene: SimContext, repository: Repository, id: number, number: number, branch: string, head: string, base: string): Json {
   const repo = { id: repository.id, url: `${scene.urls.github}/repos/${repository.owner}/${repository.name}`, name: repository.name };
   return {
     id,

@@ -1,17 +1,17 @@
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { stringOf } from '../wire/answer.ts';
-import { numeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
+import { numeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { stringOf } from '../wire/message.ts';
+import { accountShape, nodeId } from './accounts.ts';
 import { appShape, botOf } from './app-shape.ts';
 import { invalid, notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
-import { accountShape, nodeId } from './people.ts';
 import type { Comment, Repository } from './state.ts';
 
-const longest = 65_536;
+const maxBodyLength = 65_536;
 
-export function listComments(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function listComments(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const issue = issueOf(request, repository);
   if (issue === undefined) return notFound();
   const { items, headers } = pageOf(
@@ -22,63 +22,63 @@ export function listComments(request: Incoming, scene: Scene, repository: Reposi
   return { status: 200, headers, body: items.map((comment) => commentShape(scene, repository, comment)) };
 }
 
-export function createComment(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function createComment(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const issue = issueOf(request, repository);
   if (issue === undefined) return notFound();
   const body = stringOf(request.body, 'body');
-  const wrong = complaint(body);
+  const wrong = validate(body);
   if (wrong !== undefined || body === undefined) return wrong ?? notFound();
   const comment = addComment(scene, repository, issue, body, botOf(scene));
   return { status: 201, body: commentShape(scene, repository, comment) };
 }
 
-export function addComment(scene: Scene, repository: Repository, issue: number, body: string, author: string): Comment {
+export function addComment(scene: SimContext, repository: Repository, issue: number, body: string, author: string): Comment {
   const at = scene.moment();
   const comment = { id: numeric(scene.world.source, 2_600_000_000), issue, author, body, createdAt: at, updatedAt: at };
   repository.comments.push(comment);
   return comment;
 }
 
-export function getComment(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getComment(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const comment = commentOf(request, repository);
   return comment === undefined ? notFound() : { status: 200, body: commentShape(scene, repository, comment) };
 }
 
-export function updateComment(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function updateComment(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const comment = commentOf(request, repository);
   if (comment === undefined) return notFound();
   const body = stringOf(request.body, 'body');
-  const wrong = complaint(body);
+  const wrong = validate(body);
   if (wrong !== undefined || body === undefined) return wrong ?? notFound();
   comment.body = body;
   comment.updatedAt = scene.moment();
   return { status: 200, body: commentShape(scene, repository, comment) };
 }
 
-export function deleteComment(request: Incoming, _scene: Scene, repository: Repository): Answer {
+export function deleteComment(request: SimRequest, _scene: SimContext, repository: Repository): SimResponse {
   const comment = commentOf(request, repository);
   if (comment === undefined) return notFound();
   repository.comments.splice(repository.comments.indexOf(comment), 1);
   return { status: 204 };
 }
 
-function complaint(body: string | undefined): Answer | undefined {
+function validate(body: string | undefined): SimResponse | undefined {
   if (body === undefined || body.trim() === '') return invalid('IssueComment', 'body', 'missing_field');
-  if ([...body].length > longest) return invalid('IssueComment', 'body', 'unprocessable', `Body is too long (maximum is ${longest} characters)`);
+  if ([...body].length > maxBodyLength) return invalid('IssueComment', 'body', 'unprocessable', `Body is too long (maximum is ${maxBodyLength} characters)`);
   return undefined;
 }
 
-function issueOf(request: Incoming, repository: Repository): number | undefined {
+function issueOf(request: SimRequest, repository: Repository): number | undefined {
   const number = Number(request.params['number']);
   const isThere = repository.pulls.some((pull) => pull.number === number) || repository.issues?.some((issue) => issue.number === number && !issue.gone);
   return isThere ? number : undefined;
 }
 
-function commentOf(request: Incoming, repository: Repository): Comment | undefined {
+function commentOf(request: SimRequest, repository: Repository): Comment | undefined {
   return repository.comments.find((comment) => comment.id === Number(request.params['comment']));
 }
 
-export function commentShape(scene: Scene, repository: Repository, comment: Comment): Json {
+export function commentShape(scene: SimContext, repository: Repository, comment: Comment): Json {
   const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
   const bot = comment.author.endsWith('[bot]');
   return {

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { Json } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
-import { accountShape, nodeId } from './people.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
+import { accountShape, nodeId } from './accounts.ts';
 import type { Commit, Repository } from './state.ts';
 
 /** The commit a branch, `heads/<branch>`, or full SHA names. */
@@ -12,7 +12,7 @@ export function resolve(repository: Repository, ref: string): Commit | undefined
 }
 
 /** Creates a commit by applying `changes` to its parent's files. Null deletes a file. */
-export function makeCommit(scene: Scene, parent: Commit | undefined, changes: Record<string, string | null>, message: string, sha?: string): Commit {
+export function makeCommit(scene: SimContext, parent: Commit | undefined, changes: Record<string, string | null>, message: string, sha?: string): Commit {
   const at = scene.moment();
   const files: Record<string, string> = { ...parent?.files };
   for (const [path, text] of Object.entries(changes)) {

@@ -1,10 +1,10 @@
-import type { Answer, Incoming } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { ancestry, commitShape, resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import type { Repository } from './state.ts';
 
-export function compare(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function compare(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const [from, to] = (request.params['basehead'] ?? '').split('...');
   const base = resolve(repository, from ?? '');
   const head = resolve(repository, to ?? '');

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
 import { resolve } from './commits.ts';
 import { githubError, notFound } from './errors.ts';
 import type { Repository } from './state.ts';
@@ -8,7 +8,7 @@ import type { Repository } from './state.ts';
 /** Above this size GitHub leaves the content of a file out of the JSON. */
 const inlineLimit = 1_048_576;
 
-export function getContents(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getContents(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const path = (request.params['path'] ?? '').replace(/\/+$/, '');
   const ref = request.query.get('ref') ?? repository.defaultBranch;
   const commit = resolve(repository, ref);
@@ -24,11 +24,11 @@ export function getContents(request: Incoming, scene: Scene, repository: Reposit
   return { status: 200, body: direct.map(([file, content]) => fileShape(scene, repository, ref, file, content, false)) };
 }
 
-function wantsRaw(request: Incoming): boolean {
+function wantsRaw(request: SimRequest): boolean {
   return /application\/vnd\.github(\.v3)?\.raw\b/.test(request.headers['accept'] ?? '');
 }
 
-function fileShape(scene: Scene, repository: Repository, ref: string, path: string, text: string, withContent: boolean): Json {
+function fileShape(scene: SimContext, repository: Repository, ref: string, path: string, text: string, withContent: boolean): Json {
   const bytes = Buffer.from(text);
   const sha = createHash('sha1').update(`blob ${bytes.length}\0`).update(bytes).digest('hex');
   const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;

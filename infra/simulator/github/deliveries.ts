@@ -1,13 +1,13 @@
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { numberOf } from '../wire/answer.ts';
-import { numeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
+import { numeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { numberOf } from '../wire/message.ts';
 import { notFound } from './errors.ts';
 import type { Delivery } from './state.ts';
 import type { Webhook } from './webhook.ts';
 
-export function noteDelivery(scene: Scene, hook: Webhook, guid: string, status: number, redelivery = false): void {
+export function recordDelivery(scene: SimContext, hook: Webhook, guid: string, status: number, redelivery = false): void {
   const { github, source } = scene.world;
   const action = typeof hook.payload['action'] === 'string' ? hook.payload['action'] : null;
   const id = numeric(source, 17_300_000_000);
@@ -15,7 +15,7 @@ export function noteDelivery(scene: Scene, hook: Webhook, guid: string, status: 
 }
 
 /** `GET /app/hook/deliveries`: newest first, a cursor leads to the older ones. */
-export function listDeliveries(request: Incoming, scene: Scene): Answer {
+export function listDeliveries(request: SimRequest, scene: SimContext): SimResponse {
   const all = (scene.world.github.deliveries ?? []).toReversed();
   const size = Math.min(numberOf(request.query, 'per_page', 30, 1, 100), scene.world.github.settings.pageSize);
   const [, at = '0'] = /^v1_(\d+)$/.exec(request.query.get('cursor') ?? '') ?? [];
@@ -27,7 +27,7 @@ export function listDeliveries(request: Incoming, scene: Scene): Answer {
 }
 
 /** Queues a redelivery, which `control.tellAgain` performs. */
-export function askAgain(request: Incoming, scene: Scene): Answer {
+export function requestRedelivery(request: SimRequest, scene: SimContext): SimResponse {
   const { github } = scene.world;
   const id = Number(request.params['delivery']);
   if (!github.deliveries?.some((each) => each.id === id)) return notFound();
@@ -35,7 +35,7 @@ export function askAgain(request: Incoming, scene: Scene): Answer {
   return { status: 202 };
 }
 
-function deliveryShape(scene: Scene, { id, guid, at, redelivery, status, event, action }: Delivery): Json {
+function deliveryShape(scene: SimContext, { id, guid, at, redelivery, status, event, action }: Delivery): Json {
   const { github } = scene.world;
   return {
     id,

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { edit } from '../control/edit.ts';
-import { one, repositoryOf } from '../control/places.ts';
+import { findOrThrow, repositoryOf } from '../control/lookup.ts';
+import { numeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
 import { buildPush } from '../vercel/builds.ts';
-import { numeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
 import { addComment } from './comments.ts';
 import { makeCommit, resolve } from './commits.ts';
 import { editBody, issuesOf } from './issues.ts';
@@ -93,7 +93,7 @@ export const githubEdits = {
     }),
     (input, scene) => {
       const place = repositoryOf(scene, input.repository);
-      const head = one(
+      const head = findOrThrow(
         `commit ${input.sha ?? input.branch}`,
         Object.values(place.commits),
         (each) => each.sha === (input.sha ?? place.branches[input.branch]),
@@ -162,7 +162,7 @@ export const githubEdits = {
   }),
   'github.deleteComment': edit(z.strictObject({ repository, id: z.int() }), (input, scene) => {
     const place = repositoryOf(scene, input.repository);
-    place.comments.splice(place.comments.indexOf(one(`comment ${input.id}`, place.comments, (each) => each.id === input.id)), 1);
+    place.comments.splice(place.comments.indexOf(findOrThrow(`comment ${input.id}`, place.comments, (each) => each.id === input.id)), 1);
     return {};
   }),
   /** Replaces an issue's body, or checks (`tick`) or unchecks (`untick`) a matching checkbox. Uses CRLF, as browsers do. Returns the previous body. */
@@ -180,7 +180,9 @@ export const githubEdits = {
       const from = issue.body;
       const lines = from.replaceAll('\r\n', '\n').split('\n');
       const ticked =
-        tick === undefined ? -1 : one(`box with ${tick}`, [...lines.keys()], (at) => (lines[at] ?? '').startsWith('- [ ]') && (lines[at] ?? '').includes(tick));
+        tick === undefined
+          ? -1
+          : findOrThrow(`box with ${tick}`, [...lines.keys()], (at) => (lines[at] ?? '').startsWith('- [ ]') && (lines[at] ?? '').includes(tick));
       const edited = lines.map((line, at) => {
         if (at === ticked) return line.replace('- [ ]', '- [x]');
         return untick !== undefined && line.includes(untick) ? line.replace('- [x]', '- [ ]') : line;
@@ -244,7 +246,7 @@ export const githubEdits = {
   }),
 } as const;
 
-function moveHeads(scene: Scene, place: Repository, branch: string, sha: string, mine: (pull: PullRequest) => boolean): void {
+function moveHeads(scene: SimContext, place: Repository, branch: string, sha: string, mine: (pull: PullRequest) => boolean): void {
   for (const pull of place.pulls) {
     if (!pull.open || pull.branch !== branch || !mine(pull)) continue;
     pull.head = sha;
@@ -253,9 +255,9 @@ function moveHeads(scene: Scene, place: Repository, branch: string, sha: string,
 }
 
 function issueIn(place: Repository, number: number): Issue {
-  return one(`issue ${number} in ${place.owner}/${place.name}`, issuesOf(place), (each) => each.number === number && !each.gone);
+  return findOrThrow(`issue ${number} in ${place.owner}/${place.name}`, issuesOf(place), (each) => each.number === number && !each.gone);
 }
 
 function pullIn(place: Repository, number: number): PullRequest {
-  return one(`pull request ${number} in ${place.owner}/${place.name}`, place.pulls, (each) => each.number === number);
+  return findOrThrow(`pull request ${number} in ${place.owner}/${place.name}`, place.pulls, (each) => each.number === number);
 }

@@ -1,11 +1,11 @@
-import type { Answer, Incoming } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { githubError } from './errors.ts';
 import { issuesOf } from './issues.ts';
 
 /** Serves the only supported GraphQL query: an issue's edit history, newest first. */
-export function graphql(request: Incoming, scene: Scene): Answer {
+export function graphql(request: SimRequest, scene: SimContext): SimResponse {
   const { query, variables } = request.body as { query?: string; variables?: { owner: string; name: string; number: number; after?: string | null } };
   const first = Number(/userContentEdits\(first: (\d+)/.exec(query ?? '')?.[1]);
   if (variables === undefined || !(first > 0)) return githubError(400, 'A query attribute must be specified and must be a string.');

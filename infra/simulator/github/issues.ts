@@ -1,20 +1,20 @@
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { stringOf } from '../wire/answer.ts';
-import { numeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
+import { numeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { stringOf } from '../wire/message.ts';
+import { accountShape, nodeId } from './accounts.ts';
 import { appShape, botOf } from './app-shape.ts';
 import { githubError, invalid, notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
-import { accountShape, nodeId } from './people.ts';
 import type { Issue, Repository } from './state.ts';
 
-const longest = 65_536;
+const maxBodyLength = 65_536;
 
 /** Pull requests share issue numbers but are stored separately. */
 export const issuesOf = (repository: Repository): Issue[] => (repository.issues ??= []);
 
-export function listIssues(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function listIssues(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   if (repository.issuesOff) return off(repository);
   const state = request.query.get('state') ?? 'open';
   const labels = (request.query.get('labels') ?? '').split(',').filter((label) => label !== '');
@@ -26,14 +26,14 @@ export function listIssues(request: Incoming, scene: Scene, repository: Reposito
   return { status: 200, headers, body: items.map((issue) => issueShape(scene, repository, issue)) };
 }
 
-export function getIssue(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getIssue(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const issue = issuesOf(repository).find((each) => each.number === Number(request.params['number']));
   if (issue?.gone) return githubError(410, 'This issue was deleted');
   if (repository.issuesOff) return off(repository);
   return issue === undefined ? notFound() : { status: 200, body: issueShape(scene, repository, issue) };
 }
 
-export function createIssue(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function createIssue(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   if (repository.issuesOff) return off(repository);
   const [title, body = ''] = [stringOf(request.body, 'title'), stringOf(request.body, 'body')];
   const wrong = complaint(title, body);
@@ -42,7 +42,7 @@ export function createIssue(request: Incoming, scene: Scene, repository: Reposit
   return { status: 201, body: issueShape(scene, repository, openIssue(scene, repository, { title, body, labels, author: botOf(scene) })) };
 }
 
-export function updateIssue(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function updateIssue(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const issue = issuesOf(repository).find((each) => each.number === Number(request.params['number']) && !each.gone);
   if (repository.issuesOff) return off(repository);
   if (issue === undefined) return notFound();
@@ -57,7 +57,7 @@ export function updateIssue(request: Incoming, scene: Scene, repository: Reposit
 }
 
 export function openIssue(
-  scene: Scene,
+  scene: SimContext,
   repository: Repository,
   { title, body, labels, author }: Pick<Issue, 'title' | 'body' | 'author'> & { labels: readonly string[] },
 ): Issue {
@@ -80,7 +80,7 @@ export function openIssue(
 }
 
 /** Updates the body and edit history. The first edit also records the original body. */
-export function editBody(scene: Scene, issue: Issue, body: string, editor: string): void {
+export function editBody(scene: SimContext, issue: Issue, body: string, editor: string): void {
   if (body === issue.body) return;
   const at = scene.moment();
   if (issue.edits.length === 0) issue.edits.push({ at: issue.createdAt, editor: issue.author, body: issue.body });
@@ -89,15 +89,15 @@ export function editBody(scene: Scene, issue: Issue, body: string, editor: strin
   issue.updatedAt = at;
 }
 
-const off = ({ owner, name }: Repository): Answer => githubError(410, `Issues are disabled for ${owner}/${name}`);
+const off = ({ owner, name }: Repository): SimResponse => githubError(410, `Issues are disabled for ${owner}/${name}`);
 
-function complaint(title: string | undefined, body: string): Answer | undefined {
+function complaint(title: string | undefined, body: string): SimResponse | undefined {
   if (title === undefined || title.trim() === '') return invalid('Issue', 'title', 'missing_field');
-  if ([...body].length > longest) return invalid('Issue', 'body', 'unprocessable', `Body is too long (maximum is ${longest} characters)`);
+  if ([...body].length > maxBodyLength) return invalid('Issue', 'body', 'unprocessable', `Body is too long (maximum is ${maxBodyLength} characters)`);
   return undefined;
 }
 
-export function issueShape(scene: Scene, repository: Repository, issue: Issue): Json {
+export function issueShape(scene: SimContext, repository: Repository, issue: Issue): Json {
   const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
   const url = `${api}/issues/${issue.number}`;
   const bot = issue.author.endsWith('[bot]');

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { edit } from '../control/edit.ts';
-import { one, repositoryOf } from '../control/places.ts';
+import { findOrThrow, repositoryOf } from '../control/lookup.ts';
+import { iso, type SimContext } from '../state/world.ts';
 import { buildPush } from '../vercel/builds.ts';
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { iso, type Scene } from '../world/world.ts';
-import { around } from './around.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { accountShape } from './accounts.ts';
 import { makeCommit, resolve } from './commits.ts';
+import { commonPayload } from './common-payload.ts';
 import { notFound } from './errors.ts';
 import { pageOf } from './pages.ts';
-import { accountShape } from './people.ts';
 import type { PullRequest, Repository } from './state.ts';
 
 export const queueBot = 'github-merge-queue[bot]';
@@ -23,7 +23,7 @@ export const mergeQueueEdits = {
     z.strictObject({ number: z.int(), by: z.string().default('kim'), files: z.record(z.string(), z.string().nullable()).default({}) }),
     ({ number, by, files }, scene) => {
       const place = repositoryOf(scene, undefined);
-      const pull = one(`pull request ${number}`, place.pulls, (each) => each.number === number);
+      const pull = findOrThrow(`pull request ${number}`, place.pulls, (each) => each.number === number);
       delete pull.queued;
       const base = resolve(place, queueOf(place).at(-1)?.queued.sha ?? pull.base);
       const commit = makeCommit(scene, base, { ...place.commits[pull.head]?.files, ...files }, `Merge pull request #${number}`);
@@ -58,7 +58,7 @@ export const mergeQueueEdits = {
   }),
 } as const;
 
-export function mergeGroupPayload(scene: Scene, repository: Repository, branch: string, sha: string): Json {
+export function mergeGroupPayload(scene: SimContext, repository: Repository, branch: string, sha: string): Json {
   const person = { name: 'Kim', email: 'kim@acme.example' };
   const merge_group = {
     head_sha: sha,
@@ -67,11 +67,11 @@ export function mergeGroupPayload(scene: Scene, repository: Repository, branch: 
     base_ref: `refs/heads/${repository.defaultBranch}`,
     head_commit: { id: sha, tree_id: sha, message: 'Merge pull request', timestamp: iso(scene.now), author: person, committer: person },
   };
-  return { action: 'checks_requested', merge_group, ...around(scene, repository, queueBot) };
+  return { action: 'checks_requested', merge_group, ...commonPayload(scene, repository, queueBot) };
 }
 
 /** A pull request's timeline. A `committed` event has no actor. */
-export function getTimeline(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getTimeline(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const pull = repository.pulls.find(({ number }) => number === Number(request.params['number']));
   if (!pull) return notFound();
   const queued = pull.queued ? [{ event: 'added_to_merge_queue', actor: accountShape(scene.urls.github, pull.queued.by) }] : [];

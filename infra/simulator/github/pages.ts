@@ -1,6 +1,6 @@
-import type { Incoming } from '../wire/answer.ts';
-import { numberOf } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest } from '../wire/message.ts';
+import { numberOf } from '../wire/message.ts';
 
 /** One page of a list and the Link header that leads to the others. */
 export interface Page<T> {
@@ -9,7 +9,7 @@ export interface Page<T> {
 }
 
 /** Paginates by `page` and `per_page` (default 30, maximum 100). */
-export function pageOf<T>(request: Incoming, scene: Scene, all: readonly T[]): Page<T> {
+export function pageOf<T>(request: SimRequest, scene: SimContext, all: readonly T[]): Page<T> {
   const size = Math.min(numberOf(request.query, 'per_page', 30, 1, 100), scene.world.github.settings.pageSize);
   const last = Math.max(1, Math.ceil(all.length / size));
   const page = numberOf(request.query, 'page', 1, 1, Number.MAX_SAFE_INTEGER);

@@ -1,17 +1,17 @@
-import type { Answer, Incoming } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { accountShape } from './accounts.ts';
 import { notFound } from './errors.ts';
-import { accountShape } from './people.ts';
 import type { Repository } from './state.ts';
 
 const legacy: Readonly<Record<string, string>> = { admin: 'admin', maintain: 'write', write: 'write', triage: 'read', read: 'read', none: 'none' };
 /** Logins that are treated as nonexistent. */
-const nobody = /^nobody(-|$)/;
+const unknownLogin = /^nobody(-|$)/;
 
 /** `GET /collaborators/{username}/permission`. Custom roles count as `write`. */
-export function getPermission(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getPermission(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const login = request.params['login'] ?? '';
-  if (nobody.test(login)) return notFound();
+  if (unknownLogin.test(login)) return notFound();
   const role = repository.people?.[login.toLowerCase()] ?? (repository.private ? 'none' : 'read');
   const permission = legacy[role] ?? 'write';
   const [pull, push] = [permission !== 'none', permission === 'write' || permission === 'admin'];

@@ -1,7 +1,7 @@
-import type { Json } from '../wire/answer.ts';
-import { iso } from '../world/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
+import { accountShape, nodeId } from './accounts.ts';
 import { ancestry } from './commits.ts';
-import { accountShape, nodeId } from './people.ts';
 import { forkShape, repositoryShape } from './repository-shape.ts';
 import type { PullRequest, Repository } from './state.ts';
 

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
-import type { Json } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
-import { around } from './around.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
+import { commonPayload } from './common-payload.ts';
 import type { Commit, Repository } from './state.ts';
 
-const nothing = '0'.repeat(40);
+const zeroSha = '0'.repeat(40);
 
-export interface PushTold {
+export interface PushDetails {
   /** `refs/heads/<branch>` or `refs/tags/<tag>`. */
   readonly ref: string;
   /** Old and new commits. Omit `before` for a new ref and `after` for a deleted one. */
@@ -17,18 +17,18 @@ export interface PushTold {
 }
 
 /** Builds a `push` payload, which uses epoch seconds and has two fields for the default branch. */
-export function pushPayload(scene: Scene, repository: Repository, { ref, before = nothing, after = nothing, sender }: PushTold): Json {
+export function pushPayload(scene: SimContext, repository: Repository, { ref, before = zeroSha, after = zeroSha, sender }: PushDetails): Json {
   const html = `https://github.com/${repository.owner}/${repository.name}`;
   const commit = repository.commits[after];
   const told = commit === undefined ? null : commitInPush(html, commit);
-  const { repository: place, ...others } = around(scene, repository, sender) as { repository: Json & { owner: Json } };
+  const { repository: place, ...others } = commonPayload(scene, repository, sender) as { repository: Json & { owner: Json } };
   const seconds = Math.floor(repository.createdAt / 1000);
   return {
     ref,
     before,
     after,
-    created: before === nothing,
-    deleted: after === nothing,
+    created: before === zeroSha,
+    deleted: after === zeroSha,
     forced: false,
     base_ref: null,
     compare: `${html}/compare/${before.slice(0, 12)}...${after.slice(0, 12)}`,

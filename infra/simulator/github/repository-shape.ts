@@ -1,6 +1,6 @@
-import type { Json } from '../wire/answer.ts';
-import { iso } from '../world/world.ts';
-import { accountShape, nodeId } from './people.ts';
+import { iso } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
+import { accountShape, nodeId } from './accounts.ts';
 import type { Fork, Repository } from './state.ts';
 
 const links: Record<string, string> = {

@@ -2,8 +2,8 @@ import { generateKeyPairSync } from 'node:crypto';
 import { createAppAuth } from '@octokit/auth-app';
 import { Octokit } from '@octokit/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ask, at } from '../ask.ts';
-import { departures, description } from '../published/conform.ts';
+import { at, sendRequest } from '../ask.ts';
+import { description, responseViolations } from '../published/conform.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 
@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(() => sim.stop());
 
-const get = (path: string, headers = {}) => ask('GET', `${base}${path}`, undefined, headers);
+const get = (path: string, headers = {}) => sendRequest('GET', `${base}${path}`, undefined, headers);
 const push = (branch: string, files: Record<string, string | null> = { 'release.plan.yaml': `# ${branch}\n` }) =>
   sim.control.edit('github.push', { branch, files });
 /** A pull request of a fresh branch. */
@@ -29,12 +29,17 @@ function opened(branch = 'feat/cart'): { number: number; sha: string } {
 describe('GitHub responses', () => {
   it('match the OpenAPI spec', async () => {
     const { number, sha } = opened();
-    const comment = await ask('POST', `${base}/issues/${number}/comments`, { body: 'hello' });
-    const check = await ask('POST', `${base}/check-runs`, { name: 'lockkeeper', head_sha: sha, status: 'in_progress', output: { title: 't', summary: 's' } });
+    const comment = await sendRequest('POST', `${base}/issues/${number}/comments`, { body: 'hello' });
+    const check = await sendRequest('POST', `${base}/check-runs`, {
+      name: 'lockkeeper',
+      head_sha: sha,
+      status: 'in_progress',
+      output: { title: 't', summary: 's' },
+    });
     sim.control.lose('http://127.0.0.1:1/', sim.control.webhook('pull_request.opened', { number }), 'secret');
-    const deliveries = await ask('GET', `${sim.urls.github}/app/hook/deliveries`, undefined, { authorization: `Bearer ${webToken()}` });
+    const deliveries = await sendRequest('GET', `${sim.urls.github}/app/hook/deliveries`, undefined, { authorization: `Bearer ${webToken()}` });
     const again = `${sim.urls.github}/app/hook/deliveries/${at(deliveries.json, 0, 'id')}/attempts`;
-    const answers: [string, Awaited<ReturnType<typeof ask>>][] = [
+    const answers: [string, Awaited<ReturnType<typeof sendRequest>>][] = [
       [`GET ${repo}`, await get('')],
       [`GET ${repo}/contents/{path}`, await get('/contents/release.plan.yaml?ref=feat%2Fcart')],
       [`GET ${repo}/pulls`, await get('/pulls')],
@@ -44,25 +49,26 @@ describe('GitHub responses', () => {
       [`GET ${repo}/branches/{branch}`, await get('/branches/feat/cart')],
       [`GET ${repo}/git/ref/{ref}`, await get('/git/ref/heads/feat/cart')],
       ['GET /app/hook/deliveries', deliveries],
-      ['POST /app/hook/deliveries/{delivery_id}/attempts', await ask('POST', again, {}, { authorization: `Bearer ${webToken()}` })],
+      ['POST /app/hook/deliveries/{delivery_id}/attempts', await sendRequest('POST', again, {}, { authorization: `Bearer ${webToken()}` })],
       [`GET ${repo}/pulls`, await get('/pulls?state=open&sort=updated&direction=desc')],
       [`GET ${repo}/collaborators/{username}/permission`, await get('/collaborators/robin/permission')],
       [`GET ${repo}/compare/{basehead}`, await get(`/compare/main...${sha}`)],
       [`POST ${repo}/issues/{issue_number}/comments`, comment],
       [`GET ${repo}/issues/{issue_number}/comments`, await get(`/issues/${number}/comments`)],
       [`GET ${repo}/issues/comments/{comment_id}`, await get(`/issues/comments/${at(comment.json, 'id')}`)],
-      [`PATCH ${repo}/issues/comments/{comment_id}`, await ask('PATCH', `${base}/issues/comments/${at(comment.json, 'id')}`, { body: 'changed' })],
+      [`PATCH ${repo}/issues/comments/{comment_id}`, await sendRequest('PATCH', `${base}/issues/comments/${at(comment.json, 'id')}`, { body: 'changed' })],
       [`POST ${repo}/check-runs`, check],
       [`GET ${repo}/check-runs/{check_run_id}`, await get(`/check-runs/${at(check.json, 'id')}`)],
       [
         `PATCH ${repo}/check-runs/{check_run_id}`,
-        await ask('PATCH', `${base}/check-runs/${at(check.json, 'id')}`, { status: 'completed', conclusion: 'success' }),
+        await sendRequest('PATCH', `${base}/check-runs/${at(check.json, 'id')}`, { status: 'completed', conclusion: 'success' }),
       ],
       [`GET ${repo}/commits/{ref}/check-runs`, await get(`/commits/${sha}/check-runs`)],
       [`GET ${repo}/installation`, await get('/installation', { authorization: `Bearer ${webToken()}` })],
       ['POST /app/installations/{installation_id}/access_tokens', await token()],
     ];
-    for (const [operation, answer] of answers) expect([operation, departures(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
+    for (const [operation, answer] of answers)
+      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
   });
 });
 
@@ -70,13 +76,13 @@ describe('repositories', () => {
   it('are found by name and by number, and under their number after a rename', async () => {
     sim.control.edit('github.rename', { name: 'shop' });
     expect((await get('')).json).toMatchObject({ id: demo.repositoryId, full_name: 'acme/shop' }); // redirected
-    expect((await ask('GET', `${sim.urls.github}/repos/acme/nothing`)).status).toBe(404);
-    expect((await ask('GET', `${sim.urls.github}/repositories/${demo.repositoryId}`)).json).toMatchObject({
+    expect((await sendRequest('GET', `${sim.urls.github}/repos/acme/nothing`)).status).toBe(404);
+    expect((await sendRequest('GET', `${sim.urls.github}/repositories/${demo.repositoryId}`)).json).toMatchObject({
       id: demo.repositoryId,
       full_name: 'acme/shop',
       default_branch: 'main',
     });
-    expect((await ask('GET', `${sim.urls.github}/repositories/${demo.repositoryId}/branches/main`)).status).toBe(200);
+    expect((await sendRequest('GET', `${sim.urls.github}/repositories/${demo.repositoryId}/branches/main`)).status).toBe(200);
   });
 });
 
@@ -161,7 +167,7 @@ describe('comments', () => {
     const bodies: unknown[] = [];
     let next: string | undefined = `${base}/issues/${number}/comments?per_page=2`;
     for (let page = 0; next !== undefined && page < 9; page += 1) {
-      const answer = await ask('GET', next);
+      const answer = await sendRequest('GET', next);
       bodies.push(...(answer.json as { body: string }[]).map((comment) => comment.body));
       next = /<([^>]+)>; rel="next"/.exec(answer.headers.get('link') ?? '')?.[1];
     }
@@ -171,34 +177,37 @@ describe('comments', () => {
   it('are written by the app, and take 65,536 characters and no more', async () => {
     const { number } = opened();
     const url = `${base}/issues/${number}/comments`;
-    expect(await ask('POST', url, { body: 'é'.repeat(65_536) })).toMatchObject({ status: 201, json: { user: { login: 'lockkeeper[bot]', type: 'Bot' } } });
-    expect(await ask('POST', url, { body: 'é'.repeat(65_537) })).toMatchObject({ status: 422, json: { message: 'Validation Failed' } });
-    expect((await ask('POST', url, { body: ' ' })).status).toBe(422);
-    expect((await ask('POST', `${base}/issues/99/comments`, { body: 'x' })).status).toBe(404);
+    expect(await sendRequest('POST', url, { body: 'é'.repeat(65_536) })).toMatchObject({
+      status: 201,
+      json: { user: { login: 'lockkeeper[bot]', type: 'Bot' } },
+    });
+    expect(await sendRequest('POST', url, { body: 'é'.repeat(65_537) })).toMatchObject({ status: 422, json: { message: 'Validation Failed' } });
+    expect((await sendRequest('POST', url, { body: ' ' })).status).toBe(422);
+    expect((await sendRequest('POST', `${base}/issues/99/comments`, { body: 'x' })).status).toBe(404);
   });
 
   it('return 404 after deletion', async () => {
     const { number } = opened();
     const { id } = sim.control.edit('github.comment', { number, body: 'x' });
     sim.control.edit('github.deleteComment', { id });
-    expect((await ask('PATCH', `${base}/issues/comments/${id}`, { body: 'y' })).status).toBe(404);
+    expect((await sendRequest('PATCH', `${base}/issues/comments/${id}`, { body: 'y' })).status).toBe(404);
   });
 });
 
 describe('check runs', () => {
   const create = (sha: string, more: object = {}) =>
-    ask('POST', `${base}/check-runs`, { name: 'lockkeeper / preview', head_sha: sha, external_id: 'run-1', ...more });
+    sendRequest('POST', `${base}/check-runs`, { name: 'lockkeeper / preview', head_sha: sha, external_id: 'run-1', ...more });
 
   it('are completed by a conclusion and cannot be reopened', async () => {
     const { sha } = opened();
     const { json } = await create(sha, { status: 'in_progress' });
     const url = `${base}/check-runs/${at(json, 'id')}`;
-    expect((await ask('PATCH', url, { conclusion: 'action_required' })).json).toMatchObject({
+    expect((await sendRequest('PATCH', url, { conclusion: 'action_required' })).json).toMatchObject({
       status: 'completed',
       conclusion: 'action_required',
       completed_at: expect.any(String),
     });
-    expect((await ask('PATCH', url, { status: 'in_progress' })).json).toMatchObject({
+    expect((await sendRequest('PATCH', url, { status: 'in_progress' })).json).toMatchObject({
       status: 'completed',
       conclusion: 'action_required',
       external_id: 'run-1',
@@ -247,7 +256,7 @@ function webToken(more: object = {}): string {
 }
 
 const token = (authorization = `Bearer ${webToken()}`, body: object = {}) =>
-  ask('POST', `${sim.urls.github}/app/installations/${demo.installationId}/access_tokens`, body, { authorization });
+  sendRequest('POST', `${sim.urls.github}/app/installations/${demo.installationId}/access_tokens`, body, { authorization });
 
 describe('the app', () => {
   it('accepts a JWT only on App routes', async () => {
@@ -256,7 +265,9 @@ describe('the app', () => {
     expect(await token(`Bearer ${webToken({ exp: 1 })}`)).toMatchObject({ status: 401 });
     expect(await token(`Bearer ${webToken({ exp: Math.floor(Date.now() / 1000) + 3600 })}`)).toMatchObject({ status: 401 });
     expect((await get('', { authorization: `Bearer ${webToken()}` })).json).toMatchObject({ message: 'Bad credentials' });
-    expect((await ask('GET', `${sim.urls.github}/app`, undefined, { authorization: `Bearer ${webToken()}` })).json).toMatchObject({ slug: 'lockkeeper' });
+    expect((await sendRequest('GET', `${sim.urls.github}/app`, undefined, { authorization: `Bearer ${webToken()}` })).json).toMatchObject({
+      slug: 'lockkeeper',
+    });
   });
 
   it('works with Octokit authentication', async () => {
@@ -280,8 +291,8 @@ describe('the app', () => {
     let clock = Date.now();
     const timed = await startSim({ now: () => clock });
     const url = `${timed.urls.github}/app/installations/${demo.installationId}/access_tokens`;
-    const issued = await ask('POST', url, {}, { authorization: `Bearer ${webToken()}` });
-    const read = () => ask('GET', `${timed.urls.github}/repos/acme/storefront`, undefined, { authorization: `token ${at(issued.json, 'token')}` });
+    const issued = await sendRequest('POST', url, {}, { authorization: `Bearer ${webToken()}` });
+    const read = () => sendRequest('GET', `${timed.urls.github}/repos/acme/storefront`, undefined, { authorization: `token ${at(issued.json, 'token')}` });
     clock += 3_599_000;
     expect((await read()).status).toBe(200);
     clock += 1000;

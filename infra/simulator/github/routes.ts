@@ -36,22 +36,23 @@
  * - G21 `merge_group` is sent for `gh-readonly-queue/<base>/pr-<number>-<sha>` to Apps with the Merge queues permission. One bot push can
  * merge several pull requests within 30 seconds. `added_to_merge_queue` names who queued each. Payload verified; behavior not.
  */
-import type { Answer, Incoming } from '../wire/answer.ts';
+
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import type { Handler, Routes } from '../wire/router.ts';
-import type { Scene } from '../world/world.ts';
+import { nodeId } from './accounts.ts';
 import { createToken, getApp, getHookConfig, getInstallation, listInstallations } from './app.ts';
 import { createCheck, getCheck, listChecks, updateCheck } from './checks.ts';
 import { createComment, deleteComment, getComment, listComments, updateComment } from './comments.ts';
 import { commitShape, resolve } from './commits.ts';
 import { compare } from './compare.ts';
 import { getContents } from './contents.ts';
-import { askAgain, listDeliveries } from './deliveries.ts';
+import { listDeliveries, requestRedelivery } from './deliveries.ts';
 import { githubError, notFound } from './errors.ts';
 import { graphql } from './graphql.ts';
 import { createIssue, getIssue, listIssues, updateIssue } from './issues.ts';
 import { getTimeline } from './merge-queue.ts';
 import { pageOf } from './pages.ts';
-import { nodeId } from './people.ts';
 import { getPermission } from './permission.ts';
 import { pullShape, pullsWith, simplePullShape } from './pulls.ts';
 import { fullRepositoryShape } from './repository-shape.ts';
@@ -60,7 +61,7 @@ import { download, getTarball } from './tarball.ts';
 import { getMembership } from './teams.ts';
 import { getTree } from './trees.ts';
 
-type InRepository = (request: Incoming, scene: Scene, repository: Repository) => Answer;
+type InRepository = (request: SimRequest, scene: SimContext, repository: Repository) => SimResponse;
 
 const inRepository: Record<string, InRepository> = {
   'GET ': (_request, scene, repository) => ({ status: 200, body: fullRepositoryShape(scene.urls.github, repository) }),
@@ -92,14 +93,14 @@ const inRepository: Record<string, InRepository> = {
   'PATCH /check-runs/:check': updateCheck,
 };
 
-export const githubRoutes: Routes<Scene> = {
+export const githubRoutes: Routes<SimContext> = {
   'POST /graphql': graphql,
   'GET /codeload/:owner/:repo/legacy.tar.gz/:sha': download,
   'GET /app': getApp,
   'GET /app/hook/config': getHookConfig,
   'GET /app/installations': listInstallations,
   'GET /app/hook/deliveries': listDeliveries,
-  'POST /app/hook/deliveries/:delivery/attempts': askAgain,
+  'POST /app/hook/deliveries/:delivery/attempts': requestRedelivery,
   'POST /app/installations/:installation/access_tokens': createToken,
   'GET /orgs/:org/teams/:team/memberships/:login': getMembership,
   ...under('/repos/:owner/:repo', (request, scene) =>
@@ -111,7 +112,7 @@ export const githubRoutes: Routes<Scene> = {
 };
 
 /** Redirects a former repository name to its id: 301 for reads, 307 for writes. */
-function moved(request: Incoming, scene: Scene): Answer {
+function moved(request: SimRequest, scene: SimContext): SimResponse {
   const former = `${request.params['owner']}/${request.params['repo']}`.toLowerCase();
   const repository = scene.world.github.repositories.find((each) => each.formerNames?.some((name) => name.toLowerCase() === former));
   if (repository === undefined) return notFound();
@@ -122,8 +123,8 @@ function moved(request: Incoming, scene: Scene): Answer {
 }
 
 /** Mounts the repository routes under a base path. */
-function under(base: string, find: (request: Incoming, scene: Scene) => Repository | undefined): Routes<Scene> {
-  const handlers = Object.entries(inRepository).map(([key, handle]): [string, Handler<Scene>] => {
+function under(base: string, find: (request: SimRequest, scene: SimContext) => Repository | undefined): Routes<SimContext> {
+  const handlers = Object.entries(inRepository).map(([key, handle]): [string, Handler<SimContext>] => {
     const [method, rest] = key.split(' ');
     return [
       `${method} ${base}${rest}`,
@@ -136,7 +137,7 @@ function under(base: string, find: (request: Incoming, scene: Scene) => Reposito
   return Object.fromEntries(handlers);
 }
 
-function listPulls(request: Incoming, scene: Scene, repository: Repository): Answer {
+function listPulls(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const state = request.query.get('state') ?? 'open';
   const head = request.query.get('head');
   const base = request.query.get('base');
@@ -150,26 +151,26 @@ function listPulls(request: Incoming, scene: Scene, repository: Repository): Ans
   return { status: 200, headers, body: items.map((pull) => simplePullShape(scene.urls.github, repository, pull)) };
 }
 
-function getPull(request: Incoming, scene: Scene, repository: Repository): Answer {
+function getPull(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const pull = repository.pulls.find((each) => each.number === Number(request.params['number']));
   return pull === undefined ? notFound() : { status: 200, body: pullShape(scene.urls.github, repository, pull) };
 }
 
-function pullsOfCommit(request: Incoming, scene: Scene, repository: Repository): Answer {
+function pullsOfCommit(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const sha = request.params['sha'] ?? '';
   if (repository.commits[sha] === undefined) return githubError(422, `No commit found for SHA: ${sha}`);
   const { items, headers } = pageOf(request, scene, pullsWith(repository, sha));
   return { status: 200, headers, body: items.map((pull) => simplePullShape(scene.urls.github, repository, pull)) };
 }
 
-function getCommit(request: Incoming, scene: Scene, repository: Repository): Answer {
+function getCommit(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const ref = request.params['ref'] ?? '';
   const commit = resolve(repository, ref);
   if (commit === undefined) return githubError(422, `No commit found for SHA: ${ref}`);
   return { status: 200, body: { ...commitShape(scene.urls.github, repository, commit), stats: { additions: 0, deletions: 0, total: 0 }, files: [] } };
 }
 
-function getBranch(request: Incoming, scene: Scene, repository: Repository): Answer {
+function getBranch(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const name = request.params['branch'] ?? '';
   const commit = repository.commits[repository.branches[name] ?? ''];
   if (commit === undefined) return githubError(404, 'Branch not found');
@@ -187,7 +188,7 @@ function getBranch(request: Incoming, scene: Scene, repository: Repository): Ans
   };
 }
 
-function getRef(request: Incoming, scene: Scene, repository: Repository): Answer {
+function getRef(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const ref = request.params['ref'] ?? '';
   const sha = ref.startsWith('heads/') ? repository.branches[ref.slice('heads/'.length)] : undefined;
   if (sha === undefined) return notFound();

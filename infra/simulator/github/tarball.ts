@@ -1,6 +1,6 @@
 import { packedFiles } from '../../../shared/platform/tar-file.ts';
-import type { Answer, Incoming } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { resolve } from './commits.ts';
 import { githubError, notFound } from './errors.ts';
 import type { Repository } from './state.ts';
@@ -9,7 +9,7 @@ import type { Repository } from './state.ts';
 export const codeloadPath = '/codeload/';
 
 /** Redirects to another name for loopback, so that clients treat it as a different host. */
-export function getTarball(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getTarball(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const commit = resolve(repository, request.params['ref'] ?? '');
   if (commit === undefined) return notFound();
   const host = scene.urls.github.replace('127.0.0.1', 'localhost');
@@ -20,7 +20,7 @@ export function getTarball(request: Incoming, scene: Scene, repository: Reposito
 }
 
 /** Rejects requests with a GitHub token, to catch credential leaks across hosts. */
-export function download(request: Incoming, scene: Scene): Answer {
+export function download(request: SimRequest, scene: SimContext): SimResponse {
   const { owner = '', repo = '', sha = '' } = request.params;
   if (request.headers['authorization'] !== undefined) return githubError(400, 'A credential was sent to another host than the one it is for');
   if (request.query.get('token') !== `once-${sha.slice(0, 8)}`) return notFound();

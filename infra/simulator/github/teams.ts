@@ -1,10 +1,10 @@
-import type { Answer, Incoming } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { notFound } from './errors.ts';
 import type { Team } from './state.ts';
 
 /** `GET /orgs/{org}/teams/{team_slug}/memberships/{username}`: whether an account is in a team or one below it. */
-export function getMembership(request: Incoming, scene: Scene): Answer {
+export function getMembership(request: SimRequest, scene: SimContext): SimResponse {
   const [organization = '', slug = '', login = ''] = ['org', 'team', 'login'].map((name) => request.params[name]?.toLowerCase());
   const teams = (scene.world.github.teams ?? []).filter((team) => team.organization.toLowerCase() === organization);
   const team = teams.find((one) => one.slug === slug);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { Answer, Incoming } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { resolve } from './commits.ts';
 import { notFound } from './errors.ts';
 import type { Repository } from './state.ts';
@@ -11,7 +11,7 @@ const idOf = (type: string, text: string): string =>
     .digest('hex');
 
 /** A commit's files and folders; without `recursive`, only those at the top. */
-export function getTree(request: Incoming, scene: Scene, repository: Repository): Answer {
+export function getTree(request: SimRequest, scene: SimContext, repository: Repository): SimResponse {
   const commit = resolve(repository, request.params['sha'] ?? '');
   if (commit === undefined) return notFound();
   const blobs = Object.entries(commit.files).map(([path, text]) => ({

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import examples from '@octokit/webhooks-examples' with { type: 'json' };
 import { verify } from '@octokit/webhooks-methods';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ask } from '../ask.ts';
+import { sendRequest } from '../ask.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 import { sign } from './deliver.ts';
@@ -17,7 +17,11 @@ beforeEach(async () => {
   sim = await startSim();
   sha = sim.control.edit('github.push', { branch: 'feat/cart', files: { 'release.plan.yaml': 'x' } }).sha;
   ({ number } = sim.control.edit('github.open', { branch: 'feat/cart' }));
-  const made = await ask('POST', `${sim.urls.github}/repos/acme/storefront/check-runs`, { name: 'lockkeeper / preview', head_sha: sha, external_id: 'run' });
+  const made = await sendRequest('POST', `${sim.urls.github}/repos/acme/storefront/check-runs`, {
+    name: 'lockkeeper / preview',
+    head_sha: sha,
+    external_id: 'run',
+  });
   check = (made.json as { id: number }).id;
 });
 afterEach(() => sim.stop());
@@ -87,9 +91,9 @@ describe('deliveries', () => {
     const to = `http://127.0.0.1:${(server.address() as AddressInfo).port}/github`;
     const delivery = await sim.control.deliver(to, sim.control.webhook('pull_request.opened', { number }), 'secret');
     expect(delivery).toMatchObject({ event: 'pull_request', status: 202, body: 'queued' });
-    const again = await ask('POST', `${sim.controlUrl}/redeliver`, { id: delivery.id });
+    const again = await sendRequest('POST', `${sim.controlUrl}/redeliver`, { id: delivery.id });
     expect(again).toMatchObject({ status: 200, json: { id: delivery.id, status: 202 } });
-    expect((await ask('POST', `${sim.controlUrl}/redeliver`, { id: 'none' })).status).toBe(400);
+    expect((await sendRequest('POST', `${sim.controlUrl}/redeliver`, { id: 'none' })).status).toBe(400);
     server.close();
     expect(received).toHaveLength(2);
     for (const { headers, body } of received) {

@@ -1,14 +1,14 @@
-import { one, repositoryOf } from '../control/places.ts';
-import type { Json } from '../wire/answer.ts';
-import { numeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
-import { checkRunPayload, checkSuitePayload, commentPayload, pressedPayload } from './again-payloads.ts';
+import { findOrThrow, repositoryOf } from '../control/lookup.ts';
+import { numeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
+import { accountShape, nodeId } from './accounts.ts';
 import { appShape } from './app-shape.ts';
-import { around } from './around.ts';
+import { commonPayload } from './common-payload.ts';
+import { checkRunPayload, checkSuitePayload, commentPayload, requestedActionPayload } from './interaction-payloads.ts';
 import { issueShape, issuesOf } from './issues.ts';
 import { mergeGroupPayload } from './merge-queue.ts';
-import { accountShape, nodeId } from './people.ts';
 import { pullShape } from './pulls.ts';
 import { pushPayload } from './push-payload.ts';
 import { inWebhook, repositoryShape } from './repository-shape.ts';
@@ -72,7 +72,7 @@ export interface WebhookInput {
 
 export type WebhookKind = keyof WebhookInput;
 
-const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], scene: Scene) => Webhook } = {
+const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], scene: SimContext) => Webhook } = {
   'pull_request.opened': (input, scene) => pullEvent(scene, 'opened', input, {}),
   'pull_request.reopened': (input, scene) => pullEvent(scene, 'reopened', input, {}),
   'pull_request.closed': (input, scene) => pullEvent(scene, 'closed', input, {}),
@@ -85,7 +85,7 @@ const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], scene: Scen
   }),
   'check_run.requested_action': ({ id, identifier, sender = 'kim', repository }, scene) => ({
     event: 'check_run',
-    payload: pressedPayload(scene, repositoryOf(scene, repository), id, identifier, sender),
+    payload: requestedActionPayload(scene, repositoryOf(scene, repository), id, identifier, sender),
   }),
   'check_suite.rerequested': ({ sha, sender = 'kim', repository }, scene) => ({
     event: 'check_suite',
@@ -106,23 +106,23 @@ const builders: { [Kind in WebhookKind]: (input: WebhookInput[Kind], scene: Scen
 };
 
 /** Builds a webhook from the current state. @throws NotFoundError */
-export function webhookOf<Kind extends WebhookKind>(scene: Scene, kind: Kind, input: WebhookInput[Kind]): Webhook {
+export function webhookOf<Kind extends WebhookKind>(scene: SimContext, kind: Kind, input: WebhookInput[Kind]): Webhook {
   return builders[kind](input, scene);
 }
 
-function pullEvent(scene: Scene, action: string, input: OfPull, more: Json): Webhook {
+function pullEvent(scene: SimContext, action: string, input: OfPull, more: Json): Webhook {
   const repository = repositoryOf(scene, input.repository);
-  const pull = one(`pull request ${input.number} in ${repository.owner}/${repository.name}`, repository.pulls, (each) => each.number === input.number);
+  const pull = findOrThrow(`pull request ${input.number} in ${repository.owner}/${repository.name}`, repository.pulls, (each) => each.number === input.number);
   const change = 'before' in more ? { ...more, after: pull.head } : more;
   const shown = pullInWebhook(pullShape(scene.urls.github, repository, pull));
-  const payload = { action, number: pull.number, pull_request: shown, ...change, ...around(scene, repository, input.sender ?? 'kim') };
+  const payload = { action, number: pull.number, pull_request: shown, ...change, ...commonPayload(scene, repository, input.sender ?? 'kim') };
   return { event: 'pull_request', payload };
 }
 
-function issueEvent(scene: Scene, action: string, { number, repository: named, sender = 'kim' }: OfPull, more: Json): Webhook {
+function issueEvent(scene: SimContext, action: string, { number, repository: named, sender = 'kim' }: OfPull, more: Json): Webhook {
   const repository = repositoryOf(scene, named);
-  const issue = one(`issue ${number} in ${repository.owner}/${repository.name}`, issuesOf(repository), (each) => each.number === number);
-  return { event: 'issues', payload: { action, issue: issueShape(scene, repository, issue), ...more, ...around(scene, repository, sender) } };
+  const issue = findOrThrow(`issue ${number} in ${repository.owner}/${repository.name}`, issuesOf(repository), (each) => each.number === number);
+  return { event: 'issues', payload: { action, issue: issueShape(scene, repository, issue), ...more, ...commonPayload(scene, repository, sender) } };
 }
 
 function pullInWebhook({ head, base, ...pull }: Json): Json {
@@ -133,7 +133,7 @@ function pullInWebhook({ head, base, ...pull }: Json): Json {
   return { ...pull, head: side(head), base: side(base) };
 }
 
-function pushEvent(input: WebhookInput['push'], scene: Scene): Webhook {
+function pushEvent(input: WebhookInput['push'], scene: SimContext): Webhook {
   const repository = repositoryOf(scene, input.repository);
   const branch = input.branch ?? repository.defaultBranch;
   const after = input.deleted ? undefined : (input.after ?? repository.branches[branch]);
@@ -142,7 +142,7 @@ function pushEvent(input: WebhookInput['push'], scene: Scene): Webhook {
   return { event: 'push', payload: pushPayload(scene, repository, { ...told, ...moved }) };
 }
 
-function deploymentEvent(input: WebhookInput['deployment_status'], scene: Scene): Webhook {
+function deploymentEvent(input: WebhookInput['deployment_status'], scene: SimContext): Webhook {
   const repository = repositoryOf(scene, input.repository);
   const api = `${scene.urls.github}/repos/${repository.owner}/${repository.name}`;
   const creator = accountShape(scene.urls.github, 'vercel[bot]');
@@ -194,12 +194,12 @@ function deploymentEvent(input: WebhookInput['deployment_status'], scene: Scene)
       check_run: null,
       workflow: null,
       workflow_run: null,
-      ...around(scene, repository, 'vercel[bot]'),
+      ...commonPayload(scene, repository, 'vercel[bot]'),
     },
   };
 }
 
-function pingEvent(input: WebhookInput['ping'], scene: Scene): Webhook {
+function pingEvent(input: WebhookInput['ping'], scene: SimContext): Webhook {
   const repository = repositoryOf(scene, input.repository);
   const id = 512_340_987;
   const hooks = `${scene.urls.github}/repos/${repository.owner}/${repository.name}/hooks/${id}`;

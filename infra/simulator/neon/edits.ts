@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { edit } from '../control/edit.ts';
-import { neonProject, one } from '../control/places.ts';
-import { numeric } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
-import { dropBranch, makeBranch, password } from './branches.ts';
+import { findOrThrow, neonProject } from '../control/lookup.ts';
+import { numeric } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { createBranch, dropBranch, password } from './branches.ts';
 import type { NeonBranch, NeonProject } from './state.ts';
 
 const project = z.string().optional();
@@ -54,11 +54,11 @@ export const neonEdits = {
   }),
 } as const;
 
-function grow(scene: Scene, owner: NeonProject, name: string, parent: string | undefined, endpoint: boolean): NeonBranch {
-  const from = parent === undefined ? one('default branch', owner.branches, (each) => each.isDefault) : branchIn(owner, parent);
-  return makeBranch(scene, owner, { name, parent: from, endpoints: endpoint ? ['read_write'] : [], protected: false, annotation: {} }).branch;
+function grow(scene: SimContext, owner: NeonProject, name: string, parent: string | undefined, endpoint: boolean): NeonBranch {
+  const from = parent === undefined ? findOrThrow('default branch', owner.branches, (each) => each.isDefault) : branchIn(owner, parent);
+  return createBranch(scene, owner, { name, parent: from, endpoints: endpoint ? ['read_write'] : [], protected: false, annotation: {} }).branch;
 }
 
 function branchIn(owner: NeonProject, wanted: string): NeonBranch {
-  return one(`branch ${wanted} in ${owner.id}`, owner.branches, (each) => each.name === wanted || each.id === wanted);
+  return findOrThrow(`branch ${wanted} in ${owner.id}`, owner.branches, (each) => each.name === wanted || each.id === wanted);
 }

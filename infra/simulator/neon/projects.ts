@@ -1,16 +1,16 @@
-import { numeric, wordy } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
+import { numeric, wordy } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
 import { password } from './branches.ts';
 import type { NeonProject } from './state.ts';
 
 /** Finds the project, creating it if `unknownProjects` allows. */
-export function findProject(scene: Scene, id: string): NeonProject | undefined {
+export function findProject(scene: SimContext, id: string): NeonProject | undefined {
   const { projects, settings } = scene.world.neon;
   return projects.find((each) => each.id === id) ?? (settings.unknownProjects === 'make' ? makeProject(scene, id) : undefined);
 }
 
 /** Creates a project with Neon's defaults: a `main` branch, an endpoint, a role and a database. */
-function makeProject(scene: Scene, id: string): NeonProject {
+function makeProject(scene: SimContext, id: string): NeonProject {
   const { source, neon } = scene.world;
   const at = scene.now;
   const project: NeonProject = {

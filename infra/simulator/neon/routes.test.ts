@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ask, at } from '../ask.ts';
-import { departures, description } from '../published/conform.ts';
+import { at, sendRequest } from '../ask.ts';
+import { description, responseViolations } from '../published/conform.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 
@@ -15,7 +15,8 @@ beforeEach(async () => {
 });
 afterEach(() => sim.stop());
 
-const create = (name: string, more: object = {}) => ask('POST', `${project}/branches`, { branch: { name, ...more }, endpoints: [{ type: 'read_write' }] });
+const create = (name: string, more: object = {}) =>
+  sendRequest('POST', `${project}/branches`, { branch: { name, ...more }, endpoints: [{ type: 'read_write' }] });
 const idOf = async (name: string): Promise<string> => String(at((await create(name)).json, 'branch', 'id'));
 
 describe('Neon responses', () => {
@@ -33,15 +34,15 @@ describe('Neon responses', () => {
       [`GET ${base}/connection_uri`, `/connection_uri?branch_id=${branch}&database_name=neondb&role_name=neondb_owner`],
       [`GET ${base}/operations`, '/operations'],
     ];
-    expect(departures(published, `POST ${base}/branches`, created.status, created.json)).toEqual([]);
+    expect(responseViolations(published, `POST ${base}/branches`, created.status, created.json)).toEqual([]);
     for (const [operation, path] of asked) {
-      const answer = await ask('GET', `${project}${path}`);
-      expect([operation, departures(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
+      const answer = await sendRequest('GET', `${project}${path}`);
+      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
     }
-    const renamed = await ask('PATCH', `${project}/branches/${branch}`, { branch: { name: 'other' } });
-    expect(departures(published, `PATCH ${base}/branches/{branch_id}`, renamed.status, renamed.json)).toEqual([]);
-    const removed = await ask('DELETE', `${project}/branches/${branch}`);
-    expect(departures(published, `DELETE ${base}/branches/{branch_id}`, removed.status, removed.json)).toEqual([]);
+    const renamed = await sendRequest('PATCH', `${project}/branches/${branch}`, { branch: { name: 'other' } });
+    expect(responseViolations(published, `PATCH ${base}/branches/{branch_id}`, renamed.status, renamed.json)).toEqual([]);
+    const removed = await sendRequest('DELETE', `${project}/branches/${branch}`);
+    expect(responseViolations(published, `DELETE ${base}/branches/{branch_id}`, removed.status, removed.json)).toEqual([]);
   });
 });
 
@@ -52,15 +53,18 @@ describe('Neon’s branches', () => {
     const [first, second] = uris.map((uri) => new URL(uri));
     for (const uri of [first, second]) expect(uri?.password).toBe(sim.state().neon.projects[0]?.branches[0]?.roles[0]?.password);
     expect(first?.hostname).toBe(at(answers[0]?.json, 'endpoints', 0, 'host'));
-    const again = await ask('GET', `${project}/connection_uri?branch_id=${at(answers[0]?.json, 'branch', 'id')}&database_name=neondb&role_name=neondb_owner`);
+    const again = await sendRequest(
+      'GET',
+      `${project}/connection_uri?branch_id=${at(answers[0]?.json, 'branch', 'id')}&database_name=neondb&role_name=neondb_owner`,
+    );
     expect(at(again.json, 'uri')).toBe(uris[0]);
   });
 
   it('have no endpoint and no connection string unless one is asked for', async () => {
-    const created = await ask('POST', `${project}/branches`, { branch: { name: 'bare' } });
+    const created = await sendRequest('POST', `${project}/branches`, { branch: { name: 'bare' } });
     expect(created.json).toMatchObject({ endpoints: [] });
     expect(at(created.json, 'connection_uris')).toBeUndefined();
-    const uri = await ask('GET', `${project}/connection_uri?branch_id=${at(created.json, 'branch', 'id')}&database_name=neondb&role_name=neondb_owner`);
+    const uri = await sendRequest('GET', `${project}/connection_uri?branch_id=${at(created.json, 'branch', 'id')}&database_name=neondb&role_name=neondb_owner`);
     expect(uri).toMatchObject({ status: 404, json: { message: 'endpoint not found' } });
   });
 
@@ -78,15 +82,18 @@ describe('Neon’s branches', () => {
 
   it('are gone after a delete, and a second delete is 404', async () => {
     const url = `${project}/branches/${await idOf('short-lived')}`;
-    expect([(await ask('DELETE', url)).status, (await ask('DELETE', url)).status, (await ask('GET', url)).status]).toEqual([200, 404, 404]);
+    expect([(await sendRequest('DELETE', url)).status, (await sendRequest('DELETE', url)).status, (await sendRequest('GET', url)).status]).toEqual([
+      200, 404, 404,
+    ]);
   });
 
   it('are not deleted while they are the default or have children', async () => {
     const parent = await idOf('parent');
     await create('child', { parent_id: parent });
-    expect([(await ask('DELETE', `${project}/branches/${parent}`)).status, (await ask('DELETE', `${project}/branches/${demo.neonRootBranch}`)).status]).toEqual(
-      [422, 422],
-    );
+    expect([
+      (await sendRequest('DELETE', `${project}/branches/${parent}`)).status,
+      (await sendRequest('DELETE', `${project}/branches/${demo.neonRootBranch}`)).status,
+    ]).toEqual([422, 422]);
   });
 
   it('are listed page by page, each once', async () => {
@@ -95,7 +102,7 @@ describe('Neon’s branches', () => {
     const seen: unknown[] = [];
     let cursor = '';
     for (let page = 0; page < 9; page += 1) {
-      const answer = await ask('GET', `${project}/branches?limit=100${cursor}`);
+      const answer = await sendRequest('GET', `${project}/branches?limit=100${cursor}`);
       seen.push(...(at(answer.json, 'branches') as { name: string }[]).map((branch) => branch.name));
       const next = at(answer.json, 'pagination', 'next');
       if (next === undefined) break;
@@ -109,7 +116,7 @@ describe('Neon’s branches', () => {
     const created = await create('slow');
     expect(at(created.json, 'branch', 'current_state')).toBe('init');
     expect(await create('next')).toMatchObject({ status: 423, json: { message: expect.stringContaining('running operations') } });
-    expect((await ask('GET', `${project}/branches`)).status).toBe(200);
+    expect((await sendRequest('GET', `${project}/branches`)).status).toBe(200);
     clock += 500;
     expect((await create('next')).status).toBe(201);
   });
@@ -118,10 +125,10 @@ describe('Neon’s branches', () => {
 describe('an unknown project', () => {
   it('returns 404, or is created on demand if enabled', async () => {
     const url = `${sim.urls.neon}/projects/my-own-1/branches`;
-    expect((await ask('GET', url)).status).toBe(404);
+    expect((await sendRequest('GET', url)).status).toBe(404);
     sim.control.set({ neon: { unknownProjects: 'make' } });
-    expect((await ask('GET', url)).json).toMatchObject({ branches: [{ name: 'main', default: true }] });
-    expect((await ask('POST', url, { branch: { name: 'b' } })).status).toBe(201);
+    expect((await sendRequest('GET', url)).json).toMatchObject({ branches: [{ name: 'main', default: true }] });
+    expect((await sendRequest('POST', url, { branch: { name: 'b' } })).status).toBe(201);
     expect(sim.state().neon.projects.map((each) => each.id)).toEqual([demo.neonProject, 'my-own-1']);
   });
 });
@@ -130,12 +137,12 @@ describe('edits in Neon’s console', () => {
   it('rename, delete and recreate branches, and rotate passwords', async () => {
     const id = await idOf('preview');
     const uri = () =>
-      ask('GET', `${project}/connection_uri?branch_id=${id}&database_name=neondb&role_name=neondb_owner`).then((answer) => at(answer.json, 'uri'));
+      sendRequest('GET', `${project}/connection_uri?branch_id=${id}&database_name=neondb&role_name=neondb_owner`).then((answer) => at(answer.json, 'uri'));
     const before = await uri();
     sim.control.edit('neon.rotate', { branch: 'preview' });
     expect(await uri()).not.toBe(before);
     sim.control.edit('neon.rename', { branch: 'preview', to: 'renamed' });
-    expect(at((await ask('GET', `${project}/branches/${id}`)).json, 'branch', 'name')).toBe('renamed');
+    expect(at((await sendRequest('GET', `${project}/branches/${id}`)).json, 'branch', 'name')).toBe('renamed');
     const again = sim.control.edit('neon.recreate', { branch: 'renamed' });
     expect(again.id).not.toBe(id);
     sim.control.edit('neon.delete', { branch: again.id });

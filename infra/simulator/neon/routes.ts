@@ -20,17 +20,18 @@
  * - N13 Pooled hosts add `-pooler` to the first label. `connection_uri` defaults to the direct host; the adapter accepts either. Host format
  * verified; default not.
  */
-import type { Answer, Incoming } from '../wire/answer.ts';
-import { numberOf, objectOf, stringOf } from '../wire/answer.ts';
+
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { numberOf, objectOf, stringOf } from '../wire/message.ts';
 import type { Routes } from '../wire/router.ts';
-import type { Scene } from '../world/world.ts';
-import { busy, dropBranch, makeBranch, resetPassword } from './branches.ts';
+import { busy, createBranch, dropBranch, resetPassword } from './branches.ts';
 import { locked, missing, neonError } from './errors.ts';
 import { findProject } from './projects.ts';
 import * as shape from './shapes.ts';
 import type { NeonBranch, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
-export const neonRoutes: Routes<Scene> = {
+export const neonRoutes: Routes<SimContext> = {
   'GET /projects/:project': (request, scene) => inProject(request, scene, (project) => ok({ project: shape.projectShape(project) })),
   'GET /projects/:project/branches': (request, scene) => inProject(request, scene, (project) => list(request, scene, project)),
   'POST /projects/:project/branches': (request, scene) => inProject(request, scene, (project) => create(request, scene, project)),
@@ -64,33 +65,33 @@ export const neonRoutes: Routes<Scene> = {
     }),
 };
 
-const ok = (body: unknown, status = 200): Answer => ({ status, body });
+const ok = (body: unknown, status = 200): SimResponse => ({ status, body });
 
-function inProject(request: Incoming, scene: Scene, then: (project: NeonProject) => Answer): Answer {
+function inProject(request: SimRequest, scene: SimContext, then: (project: NeonProject) => SimResponse): SimResponse {
   const project = findProject(scene, request.params['project'] ?? '');
   return project === undefined ? missing('project') : then(project);
 }
 
-function onBranch(request: Incoming, scene: Scene, then: (project: NeonProject, branch: NeonBranch) => Answer): Answer {
+function onBranch(request: SimRequest, scene: SimContext, then: (project: NeonProject, branch: NeonBranch) => SimResponse): SimResponse {
   return inProject(request, scene, (project) => {
     const branch = project.branches.find((each) => each.id === request.params['branch']);
     return branch === undefined ? missing('branch') : then(project, branch);
   });
 }
 
-function onRole(request: Incoming, scene: Scene, then: (project: NeonProject, branch: NeonBranch, role: NeonRole) => Answer): Answer {
+function onRole(request: SimRequest, scene: SimContext, then: (project: NeonProject, branch: NeonBranch, role: NeonRole) => SimResponse): SimResponse {
   return onBranch(request, scene, (project, branch) => {
     const role = branch.roles.find((each) => each.name === request.params['role']);
     return role === undefined ? missing('role') : then(project, branch, role);
   });
 }
 
-function started(scene: Scene, project: NeonProject, begun: readonly NeonOperation[]): unknown[] {
+function started(scene: SimContext, project: NeonProject, begun: readonly NeonOperation[]): unknown[] {
   for (const each of begun) each.unpolled = true;
   return begun.map((each) => shape.operationShape(scene, project, each));
 }
 
-function list(request: Incoming, scene: Scene, project: NeonProject): Answer {
+function list(request: SimRequest, scene: SimContext, project: NeonProject): SimResponse {
   const search = request.query.get('search')?.toLowerCase();
   const by = request.query.get('sort_by') ?? 'updated_at';
   const direction = request.query.get('sort_order') ?? 'desc';
@@ -107,7 +108,7 @@ function list(request: Incoming, scene: Scene, project: NeonProject): Answer {
   });
 }
 
-function create(request: Incoming, scene: Scene, project: NeonProject): Answer {
+function create(request: SimRequest, scene: SimContext, project: NeonProject): SimResponse {
   if (request.text !== '' && objectOf(request.body) === undefined) return neonError(400, '', 'request body is not a JSON object');
   if (busy(scene, project)) return locked();
   const wanted = objectOf(request.body) ?? {};
@@ -119,7 +120,7 @@ function create(request: Incoming, scene: Scene, project: NeonProject): Answer {
   if (project.branches.some((each) => each.name === name)) return neonError(409, 'BRANCH_ALREADY_EXISTS', `branch with name "${name}" already exists`);
   const types = Array.isArray(wanted['endpoints']) ? wanted['endpoints'].map((each) => stringOf(each, 'type')) : [];
   if (types.some((type) => type !== 'read_write' && type !== 'read_only')) return neonError(400, '', 'endpoint type must be read_write or read_only');
-  const { branch, operations: begun } = makeBranch(scene, project, {
+  const { branch, operations: begun } = createBranch(scene, project, {
     name,
     parent,
     endpoints: types.map((type) => (type === 'read_only' ? 'read_only' : 'read_write')),
@@ -140,7 +141,7 @@ function create(request: Incoming, scene: Scene, project: NeonProject): Answer {
   );
 }
 
-function update(request: Incoming, scene: Scene, project: NeonProject, branch: NeonBranch): Answer {
+function update(request: SimRequest, scene: SimContext, project: NeonProject, branch: NeonBranch): SimResponse {
   if (busy(scene, project)) return locked();
   const wanted = objectOf(objectOf(request.body)?.['branch']);
   if (wanted === undefined) return neonError(400, '', 'branch is required');
@@ -153,7 +154,7 @@ function update(request: Incoming, scene: Scene, project: NeonProject, branch: N
   return ok({ branch: shape.branchShape(scene, project, branch), operations: [] });
 }
 
-function remove(scene: Scene, project: NeonProject, branch: NeonBranch): Answer {
+function remove(scene: SimContext, project: NeonProject, branch: NeonBranch): SimResponse {
   if (busy(scene, project)) return locked();
   if (branch.isDefault) return neonError(422, '', 'cannot delete the default branch');
   if (project.branches.some((each) => each.parentId === branch.id)) return neonError(422, '', 'cannot delete a branch that has children');
@@ -161,7 +162,7 @@ function remove(scene: Scene, project: NeonProject, branch: NeonBranch): Answer 
   return ok({ branch: shape.branchShape(scene, project, branch), operations: begun.map((each) => shape.operationShape(scene, project, each)) });
 }
 
-function uri(request: Incoming, project: NeonProject): Answer {
+function uri(request: SimRequest, project: NeonProject): SimResponse {
   const { query } = request;
   const branchId = query.get('branch_id');
   const branch = project.branches.find((each) => (branchId === null ? each.isDefault : each.id === branchId));
@@ -176,7 +177,7 @@ function uri(request: Incoming, project: NeonProject): Answer {
   return ok({ uri: shape.connectionUri(project, endpoint, role, database.name, query.get('pooled') === 'true') });
 }
 
-function operations(request: Incoming, scene: Scene, project: NeonProject): Answer {
+function operations(request: SimRequest, scene: SimContext, project: NeonProject): SimResponse {
   for (const each of project.operations) delete each.unpolled;
   const newestFirst = project.operations.toReversed();
   const limit = Math.min(numberOf(request.query, 'limit', 1000, 1, 1000), scene.world.neon.settings.pageSize);

@@ -1,9 +1,9 @@
-import type { Json } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
-import { iso } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import { iso } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
 import type { NeonBranch, NeonDatabase, NeonEndpoint, NeonOperation, NeonProject, NeonRole } from './state.ts';
 
-export function branchShape(scene: Scene, project: NeonProject, branch: NeonBranch): Json {
+export function branchShape(scene: SimContext, project: NeonProject, branch: NeonBranch): Json {
   const ready = branch.readyAt <= scene.now;
   return {
     id: branch.id,
@@ -29,7 +29,7 @@ export function branchShape(scene: Scene, project: NeonProject, branch: NeonBran
   };
 }
 
-export function endpointShape(scene: Scene, project: NeonProject, branch: NeonBranch, endpoint: NeonEndpoint): Json {
+export function endpointShape(scene: SimContext, project: NeonProject, branch: NeonBranch, endpoint: NeonEndpoint): Json {
   const ready = branch.readyAt <= scene.now;
   return {
     host: hostOf(project, endpoint),
@@ -79,7 +79,7 @@ export function roleShape(branch: NeonBranch, role: NeonRole, withPassword: bool
   };
 }
 
-export function operationShape(scene: Scene, project: NeonProject, operation: NeonOperation): Json {
+export function operationShape(scene: SimContext, project: NeonProject, operation: NeonOperation): Json {
   const done = operation.doneAt <= scene.now && !operation.unpolled;
   return {
     id: operation.id,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { departures, description } from './conform.ts';
+import { description, responseViolations } from './conform.ts';
 
 const clerk = description('clerk');
 const one = { object: 'redirect_url', id: 'ru_1', url: 'https://a.example', created_at: 1, updated_at: 1 };
-const judge = (body: unknown): string[] => departures(clerk, 'GET /redirect_urls/{id}', 200, body);
+const judge = (body: unknown): string[] => responseViolations(clerk, 'GET /redirect_urls/{id}', 200, body);
 
 describe('response validation', () => {
   it('accepts a conforming response', () => {
@@ -20,13 +20,13 @@ describe('response validation', () => {
   });
 
   it('follows references, arrays and alternatives', () => {
-    expect(departures(clerk, 'GET /redirect_urls', 200, [one, { ...one, id: 7 }])).toEqual(['$[1].id: string expected, 7 found']);
+    expect(responseViolations(clerk, 'GET /redirect_urls', 200, [one, { ...one, id: 7 }])).toEqual(['$[1].id: string expected, 7 found']);
     const created = { created: [{ key: 'A', type: 'odd', value: '' }], failed: [] };
-    expect(departures(description('vercel'), 'POST /v10/projects/{idOrName}/env', 201, created)).toHaveLength(1);
+    expect(responseViolations(description('vercel'), 'POST /v10/projects/{idOrName}/env', 201, created)).toHaveLength(1);
   });
 
   it('throws for an unpublished operation or status', () => {
-    expect(() => departures(clerk, 'GET /nothing', 200, {})).toThrow('knows no 200 for GET /nothing');
-    expect(() => departures(clerk, 'GET /redirect_urls', 418, {})).toThrow('knows no 418');
+    expect(() => responseViolations(clerk, 'GET /nothing', 200, {})).toThrow('knows no 200 for GET /nothing');
+    expect(() => responseViolations(clerk, 'GET /redirect_urls', 418, {})).toThrow('knows no 418');
   });
 });

@@ -33,7 +33,7 @@ export interface Parameter {
 export interface Operation {
   readonly parameters?: readonly Parameter[];
   readonly requestBody?: { readonly $ref?: string; readonly required?: boolean; readonly content?: Readonly<Record<string, { readonly schema: Schema }>> };
-  readonly responses: Readonly<Record<string, Answered>>;
+  readonly responses: Readonly<Record<string, ResponseSpec>>;
 }
 
 export interface Description {
@@ -41,7 +41,7 @@ export interface Description {
   readonly components: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
-export interface Answered {
+export interface ResponseSpec {
   readonly $ref?: string;
   readonly content?: Readonly<Record<string, { readonly schema: Schema }>>;
 }
@@ -52,11 +52,11 @@ export function description(provider: Provider): Description {
 }
 
 /** Validates a response against the spec. `operation` has the form `GET /path/{param}`. Throws if the spec lacks the operation or status. */
-export function departures(document: Description, operation: string, status: number, body: unknown): string[] {
+export function responseViolations(document: Description, operation: string, status: number, body: unknown): string[] {
   const [method = '', path = ''] = operation.split(' ');
   const answered = document.paths[path]?.[method.toLowerCase()]?.responses[String(status)];
   if (answered === undefined) throw new Error(`the description knows no ${status} for ${operation}`);
-  const { content } = answered.$ref === undefined ? answered : (resolve(document, answered.$ref) as Answered);
+  const { content } = answered.$ref === undefined ? answered : (resolve(document, answered.$ref) as ResponseSpec);
   const schema = content?.['application/json']?.schema;
   return schema === undefined ? (body === undefined ? [] : ['a body where none is published']) : check(document, schema, body, '$');
 }
@@ -114,8 +114,8 @@ function matches(type: string | undefined, value: unknown): boolean {
 }
 
 /** Returns the violations of the best-matching alternative. */
-function closest(complaints: readonly string[][]): string[] {
-  return complaints.toSorted((a, b) => a.length - b.length)[0] ?? [];
+function closest(violations: readonly string[][]): string[] {
+  return violations.toSorted((a, b) => a.length - b.length)[0] ?? [];
 }
 
 const shown = (value: unknown): string => (JSON.stringify(value) ?? 'nothing').slice(0, 60);

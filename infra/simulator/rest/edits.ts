@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { edit } from '../control/edit.ts';
-import { one } from '../control/places.ts';
-import type { Json } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import { findOrThrow } from '../control/lookup.ts';
+import type { SimContext } from '../state/world.ts';
+import type { Json } from '../wire/message.ts';
 import { add, mergePatch, put } from './objects.ts';
 import type { RestObject } from './state.ts';
 
@@ -36,9 +36,9 @@ export const restEdits = {
   }),
 } as const;
 
-function objectOf(scene: Scene, wanted: { path?: string | undefined; in?: string | undefined; name?: string | undefined }): RestObject {
+function objectOf(scene: SimContext, wanted: { path?: string | undefined; in?: string | undefined; name?: string | undefined }): RestObject {
   const what = `object ${wanted.path ?? `${wanted.name} in ${wanted.in}`}`;
-  return one(what, scene.world.rest.objects, (each) => {
+  return findOrThrow(what, scene.world.rest.objects, (each) => {
     if (each.deleted) return false;
     if (wanted.path !== undefined) return each.path === wanted.path;
     return wanted.in !== undefined && each.path.startsWith(`${wanted.in}/`) && each.body['name'] === wanted.name;

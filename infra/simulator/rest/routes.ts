@@ -9,21 +9,22 @@
  * - R6 New objects are `provisioning`, then `ready` or `failed`. Fields can be write-only or returned once. Not verified.
  * - R7 Bodies are JSON or forms. Any bearer, basic or `X-…-Key` credential is accepted. Not verified.
  */
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { numberOf, objectOf } from '../wire/answer.ts';
+
+import type { SimContext } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { numberOf, objectOf } from '../wire/message.ts';
 import type { Routes } from '../wire/router.ts';
-import type { Scene } from '../world/world.ts';
 import { formBody } from './form.ts';
 import { add, mergePatch, objectAt, objectsIn, put, shape, wasThere } from './objects.ts';
 
-export const restError = (status: number, message: string, code = 'error'): Answer => ({ status, body: { error: { code, message } } });
+export const restError = (status: number, message: string, code = 'error'): SimResponse => ({ status, body: { error: { code, message } } });
 
-export function refuseRest({ headers }: Incoming): Answer | undefined {
+export function refuseRest({ headers }: SimRequest): SimResponse | undefined {
   const keyed = Object.entries(headers).some(([name, value]) => /^x-.*key$/.test(name) && value !== '');
   return keyed || /^(bearer|basic) \S+$/i.test(headers['authorization'] ?? '') ? undefined : restError(401, 'no credential', 'unauthorized');
 }
 
-export const restRoutes: Routes<Scene> = {
+export const restRoutes: Routes<SimContext> = {
   'GET /:path+': read,
   'POST /:path+': create,
   'PUT /:path+': replace,
@@ -33,11 +34,11 @@ export const restRoutes: Routes<Scene> = {
 
 const isList = (path: string): boolean => /s$/.test(path);
 /** Segments stay encoded, so `a%2Fb` is one segment. */
-const pathOf = ({ path }: Incoming): string => path;
-const bodyOf = ({ headers, text, body }: Incoming): Json | undefined =>
+const pathOf = ({ path }: SimRequest): string => path;
+const bodyOf = ({ headers, text, body }: SimRequest): Json | undefined =>
   headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? formBody(text) : objectOf(body);
 
-function read(request: Incoming, scene: Scene): Answer {
+function read(request: SimRequest, scene: SimContext): SimResponse {
   const path = pathOf(request);
   const found = objectAt(scene, path);
   if (found) return { status: 200, body: shape(scene, found) };
@@ -50,7 +51,7 @@ function read(request: Incoming, scene: Scene): Answer {
   return { status: 200, body: envelope ? { items, next } : items };
 }
 
-function create(request: Incoming, scene: Scene): Answer {
+function create(request: SimRequest, scene: SimContext): SimResponse {
   const path = pathOf(request);
   const body = bodyOf(request);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
@@ -66,7 +67,7 @@ function create(request: Incoming, scene: Scene): Answer {
   return { status: 201, body: shape(scene, made, true) };
 }
 
-function replace(request: Incoming, scene: Scene): Answer {
+function replace(request: SimRequest, scene: SimContext): SimResponse {
   const body = bodyOf(request);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
   const before = objectAt(scene, pathOf(request));
@@ -74,7 +75,7 @@ function replace(request: Incoming, scene: Scene): Answer {
   return { status: before ? 200 : 201, body: shape(scene, put(scene, pathOf(request), { ...body, ...defined(own) }), true) };
 }
 
-function merge(request: Incoming, scene: Scene): Answer {
+function merge(request: SimRequest, scene: SimContext): SimResponse {
   const found = objectAt(scene, pathOf(request));
   const body = bodyOf(request);
   if (!found) return absent(scene, pathOf(request));
@@ -84,14 +85,14 @@ function merge(request: Incoming, scene: Scene): Answer {
   return { status: 200, body: shape(scene, found) };
 }
 
-function remove(request: Incoming, scene: Scene): Answer {
+function remove(request: SimRequest, scene: SimContext): SimResponse {
   const found = objectAt(scene, pathOf(request));
   if (!found) return absent(scene, pathOf(request));
   found.deleted = true;
   return { status: 204 };
 }
 
-const absent = (scene: Scene, path: string): Answer =>
+const absent = (scene: SimContext, path: string): SimResponse =>
   wasThere(scene, path) ? restError(scene.world.rest.settings.goneStatus, 'it is gone', 'gone') : restError(404, 'there is no such thing', 'not_found');
 
 const defined = (map: Json): Json => Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));

@@ -1,4 +1,4 @@
-import type { Json } from '../wire/answer.ts';
+import type { Json } from '../wire/message.ts';
 
 /** Simulated generic APIs. Object paths start with the host: `/api.hooks.example/v1/webhooks/wh_1`. */
 export interface RestState {

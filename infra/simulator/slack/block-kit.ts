@@ -1,7 +1,7 @@
 /** Block Kit limits from docs.slack.dev/reference/block-kit. Unknown block types are rejected until their limits are added here. */
-import { type Json, objectOf } from '../wire/answer.ts';
+import { type Json, objectOf } from '../wire/message.ts';
 
-export function blockComplaints(blocks: unknown): string[] {
+export function validateBlocks(blocks: unknown): string[] {
   if (!Array.isArray(blocks)) return ['blocks must be a list'];
   const ids = blocks.flatMap((block) => objectOf(block)?.['block_id'] ?? []);
   return [
@@ -9,11 +9,11 @@ export function blockComplaints(blocks: unknown): string[] {
     ...(blocks.length === 0 ? ['no blocks'] : []),
     ...(new Set(ids).size < ids.length ? ['two blocks have one block_id'] : []),
     ...(textOf(blocks).length > 13_000 ? ['msg_blocks_too_long'] : []),
-    ...blocks.flatMap((block, at) => complaintsOf(objectOf(block) ?? {}).map((complaint) => `/blocks/${at}: ${complaint}`)),
+    ...blocks.flatMap((block, at) => validateBlock(objectOf(block) ?? {}).map((complaint) => `/blocks/${at}: ${complaint}`)),
   ];
 }
 
-function complaintsOf(block: Json): string[] {
+function validateBlock(block: Json): string[] {
   const id = within('block_id', block['block_id'], 1, 255, true);
   switch (block['type']) {
     case 'section':
@@ -35,7 +35,7 @@ function complaintsOf(block: Json): string[] {
         ...only(block, ['type', 'block_id', 'elements']),
         ...size('elements', elements, 25),
         ...(new Set(actions).size < actions.length ? ['two elements have one action_id'] : []),
-        ...elements.flatMap((each) => buttonComplaints(objectOf(each) ?? {})),
+        ...elements.flatMap((each) => validateButton(objectOf(each) ?? {})),
       ];
     }
     default:
@@ -43,7 +43,7 @@ function complaintsOf(block: Json): string[] {
   }
 }
 
-function buttonComplaints(button: Json): string[] {
+function validateButton(button: Json): string[] {
   const style = button['style'];
   return [
     ...only(button, ['type', 'action_id', 'text', 'value', 'style', 'confirm']),
@@ -52,11 +52,11 @@ function buttonComplaints(button: Json): string[] {
     ...text('button', button['text'], 75, ['plain_text']),
     ...within('value', button['value'], 1, 2000, true),
     ...(style === undefined || style === 'primary' || style === 'danger' ? [] : [`style ${String(style)}`]),
-    ...(button['confirm'] === undefined ? [] : confirmComplaints(objectOf(button['confirm']) ?? {})),
+    ...(button['confirm'] === undefined ? [] : validateConfirm(objectOf(button['confirm']) ?? {})),
   ];
 }
 
-function confirmComplaints(confirm: Json): string[] {
+function validateConfirm(confirm: Json): string[] {
   return [
     ...only(confirm, ['title', 'text', 'confirm', 'deny', 'style']),
     ...text('confirm title', confirm['title'], 100, ['plain_text']),

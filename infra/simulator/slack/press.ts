@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { objectOf } from '../wire/answer.ts';
+import { objectOf } from '../wire/message.ts';
 import type { SlackState } from './state.ts';
 
 export interface SlackRequest {

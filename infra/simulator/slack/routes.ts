@@ -9,20 +9,21 @@
  * - S5 `block_id` is returned unchanged. Not verified.
  * - S6 Ephemeral messages reach one channel member and appear in no history. Not verified.
  */
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { objectOf } from '../wire/answer.ts';
+
+import type { SimContext } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { objectOf } from '../wire/message.ts';
 import type { Routes } from '../wire/router.ts';
-import type { Scene } from '../world/world.ts';
-import { blockComplaints } from './block-kit.ts';
+import { validateBlocks } from './block-kit.ts';
 import type { Channel, Message } from './state.ts';
 
-export const slackRefusal = (error: string, more: Json = {}): Answer => ({ status: 200, body: { ok: false, error, ...more } });
+export const slackRefusal = (error: string, more: Json = {}): SimResponse => ({ status: 200, body: { ok: false, error, ...more } });
 
-export function refuseSlack({ headers }: Incoming): Answer | undefined {
+export function refuseSlack({ headers }: SimRequest): SimResponse | undefined {
   return /^Bearer xoxb-\S+$/.test(headers['authorization'] ?? '') ? undefined : slackRefusal('not_authed');
 }
 
-export const slackRoutes: Routes<Scene> = {
+export const slackRoutes: Routes<SimContext> = {
   'POST /auth.test': (_request, { world }) => ({ status: 200, body: { ok: true, team_id: world.slack.team, user_id: 'U0BOT', bot_id: 'B0BOT' } }),
   'POST /chat.postMessage': postMessage,
   'POST /chat.update': updateMessage,
@@ -32,7 +33,7 @@ export const slackRoutes: Routes<Scene> = {
 };
 
 /** Validates a JSON write request. Returns its body and channel, or an error response. */
-function written(request: Incoming, scene: Scene): { readonly body: Json; readonly channel: Channel } | Answer {
+function written(request: SimRequest, scene: SimContext): { readonly body: Json; readonly channel: Channel } | SimResponse {
   const body = objectOf(request.body);
   if (!body || !request.headers['content-type']?.startsWith('application/json')) return slackRefusal('invalid_form_data');
   const channel = channelOf(scene, body['channel']);
@@ -41,13 +42,13 @@ function written(request: Incoming, scene: Scene): { readonly body: Json; readon
   if (!channel.joined) return slackRefusal('not_in_channel');
   if (typeof body['text'] !== 'string' && body['blocks'] === undefined) return slackRefusal('no_text');
   if (String(body['text'] ?? '').length > 40_000) return slackRefusal('msg_too_long');
-  const complaints = body['blocks'] === undefined ? [] : blockComplaints(body['blocks']);
+  const complaints = body['blocks'] === undefined ? [] : validateBlocks(body['blocks']);
   return complaints.length > 0 ? slackRefusal('invalid_blocks', { response_metadata: { messages: complaints } }) : { body, channel };
 }
 
-const channelOf = ({ world }: Scene, id: unknown): Channel | undefined => world.slack.channels.find((each) => each.id === id);
+const channelOf = ({ world }: SimContext, id: unknown): Channel | undefined => world.slack.channels.find((each) => each.id === id);
 
-function postMessage(request: Incoming, scene: Scene): Answer {
+function postMessage(request: SimRequest, scene: SimContext): SimResponse {
   const sent = written(request, scene);
   if ('status' in sent) return sent;
   const { body, channel } = sent;
@@ -65,12 +66,12 @@ function postMessage(request: Incoming, scene: Scene): Answer {
 }
 
 /** Seconds with six decimals, always later than the one before. */
-function stamp(scene: Scene): string {
+function stamp(scene: SimContext): string {
   const at = scene.moment();
   return `${Math.floor(at / 1000)}.${String((at % 1000) * 1000).padStart(6, '0')}`;
 }
 
-function updateMessage(request: Incoming, scene: Scene): Answer {
+function updateMessage(request: SimRequest, scene: SimContext): SimResponse {
   const sent = written(request, scene);
   if ('status' in sent) return sent;
   const { body, channel } = sent;
@@ -84,7 +85,7 @@ function updateMessage(request: Incoming, scene: Scene): Answer {
 
 const blocksOf = (body: Json): unknown[] => (Array.isArray(body['blocks']) ? body['blocks'] : []);
 
-function postEphemeral(request: Incoming, scene: Scene): Answer {
+function postEphemeral(request: SimRequest, scene: SimContext): SimResponse {
   const sent = written(request, scene);
   if ('status' in sent) return sent;
   const { body, channel } = sent;
@@ -94,7 +95,7 @@ function postEphemeral(request: Incoming, scene: Scene): Answer {
   return { status: 200, body: { ok: true, message_ts: stamp(scene) } };
 }
 
-function listed(request: Incoming, scene: Scene, what: 'history' | 'replies'): Answer {
+function listed(request: SimRequest, scene: SimContext, what: 'history' | 'replies'): SimResponse {
   const form = new URLSearchParams(request.headers['content-type']?.startsWith('application/x-www-form-urlencoded') ? request.text : '');
   const channel = channelOf(scene, form.get('channel'));
   if (!channel) return slackRefusal('channel_not_found');

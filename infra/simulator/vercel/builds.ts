@@ -1,8 +1,8 @@
-import { alphanumeric, mixed } from '../world/ids.ts';
-import type { Scene } from '../world/world.ts';
+import { alphanumeric, mixed } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
 import type { ReadyState, VercelDeployment, VercelProject } from './state.ts';
 
-export interface BuildWish extends Pick<VercelDeployment, 'meta' | 'customEnvironmentId'> {
+export interface BuildInput extends Pick<VercelDeployment, 'meta' | 'customEnvironmentId'> {
   readonly sha: string;
   readonly branch: string;
   readonly target: VercelDeployment['target'];
@@ -10,12 +10,12 @@ export interface BuildWish extends Pick<VercelDeployment, 'meta' | 'customEnviro
 }
 
 /** Starts a build. The settings decide whether it ends by itself. */
-export function startBuild(scene: Scene, project: VercelProject, wish: BuildWish): VercelDeployment {
+export function startBuild(scene: SimContext, project: VercelProject, input: BuildInput): VercelDeployment {
   const { source, vercel } = scene.world;
   const at = scene.moment();
   const waits = vercel.settings.outcome === 'wait';
   const deployment: VercelDeployment = {
-    ...wish,
+    ...input,
     id: `dpl_${mixed(source, 28)}`,
     url: `${project.name}-${alphanumeric(source, 9)}-acme.vercel.app`,
     createdAt: at,
@@ -23,7 +23,7 @@ export function startBuild(scene: Scene, project: VercelProject, wish: BuildWish
     finishAt: waits ? undefined : at + vercel.settings.outcomeMs,
     outcome: vercel.settings.outcome === 'wait' ? 'READY' : vercel.settings.outcome,
     errorMessage: undefined,
-    ...(wish.target === 'production' && project.autoAssignCustomDomains === false ? { staged: true } : {}),
+    ...(input.target === 'production' && project.autoAssignCustomDomains === false ? { staged: true } : {}),
   };
   project.deployments.push(deployment);
   return deployment;
@@ -36,7 +36,7 @@ const reasons: Partial<Record<ReadyState, string>> = {
 const promotionMs = 1_000;
 
 /** Ends a build now. */
-export function finishBuild(scene: Scene, project: VercelProject, deployment: VercelDeployment, outcome: ReadyState): void {
+export function finishBuild(scene: SimContext, project: VercelProject, deployment: VercelDeployment, outcome: ReadyState): void {
   deployment.outcome = outcome;
   deployment.finishAt = scene.moment();
   conclude(project, deployment);
@@ -49,14 +49,14 @@ function conclude(project: VercelProject, deployment: VercelDeployment): void {
 }
 
 /** Ends every build and promotion that is due. */
-export function settleBuilds(scene: Scene, project: VercelProject): void {
+export function settleBuilds(scene: SimContext, project: VercelProject): void {
   for (const deployment of project.deployments) {
     if (deployment.state === 'BUILDING' && deployment.finishAt !== undefined && deployment.finishAt <= scene.now) conclude(project, deployment);
   }
   if (project.promotion && project.promotion.requestedAt + promotionMs <= scene.now) finishPromotion(scene, project);
 }
 
-function finishPromotion(scene: Scene, project: VercelProject): void {
+function finishPromotion(scene: SimContext, project: VercelProject): void {
   const { promotion } = project;
   const deployment = project.deployments.find(({ id }) => id === promotion?.toDeploymentId);
   if (promotion?.jobStatus !== 'in-progress' || deployment === undefined) return;
@@ -68,7 +68,7 @@ function finishPromotion(scene: Scene, project: VercelProject): void {
 }
 
 /** A pushed commit reaches every project that is linked to its repository. */
-export function buildPush(scene: Scene, repositoryId: number, branch: string, sha: string): void {
+export function buildPush(scene: SimContext, repositoryId: number, branch: string, sha: string): void {
   if (scene.world.vercel.settings.builds === 'never') return;
   for (const project of scene.world.vercel.projects) {
     if (project.link?.repoId !== repositoryId) continue;

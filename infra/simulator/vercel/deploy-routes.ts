@@ -1,6 +1,6 @@
-import type { Answer, Incoming } from '../wire/answer.ts';
-import { numberOf, objectOf, stringOf } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { numberOf, objectOf, stringOf } from '../wire/message.ts';
 import { settleBuilds, startBuild } from './builds.ts';
 import { vercelError } from './errors.ts';
 import { findProject } from './projects.ts';
@@ -9,7 +9,7 @@ import type { VercelDeployment, VercelProject } from './state.ts';
 
 type Placed = { readonly project: VercelProject; readonly deployment: VercelDeployment };
 
-export function listDeployments(request: Incoming, scene: Scene): Answer {
+export function listDeployments(request: SimRequest, scene: SimContext): SimResponse {
   const { query } = request;
   const wanted = query.get('projectId');
   const only = wanted === null ? undefined : findProject(scene, wanted, query.get('teamId'));
@@ -35,13 +35,13 @@ export function listDeployments(request: Incoming, scene: Scene): Answer {
   };
 }
 
-export function getDeployment(request: Incoming, scene: Scene): Answer {
+export function getDeployment(request: SimRequest, scene: SimContext): SimResponse {
   const wanted = request.params['deployment'];
   const found = every(scene, scene.world.vercel.projects).find(({ deployment }) => deployment.id === wanted || deployment.url === wanted);
   return found === undefined ? unknown() : { status: 200, body: deploymentShape(found.project, found.deployment) };
 }
 
-export function createDeployment(request: Incoming, scene: Scene): Answer {
+export function createDeployment(request: SimRequest, scene: SimContext): SimResponse {
   const body = objectOf(request.body) ?? {};
   const wanted = stringOf(body, 'project') ?? stringOf(body, 'name');
   const target = stringOf(body, 'target') === 'production' ? 'production' : null;
@@ -77,12 +77,12 @@ function linked(project: VercelProject, git: Record<string, unknown>): boolean {
   return git['org'] === link.org && git['repo'] === link.repo;
 }
 
-function started(scene: Scene, project: VercelProject, wish: Parameters<typeof startBuild>[2]): Answer {
-  return { status: 200, body: deploymentShape(project, startBuild(scene, project, wish)) };
+function started(scene: SimContext, project: VercelProject, input: Parameters<typeof startBuild>[2]): SimResponse {
+  return { status: 200, body: deploymentShape(project, startBuild(scene, project, input)) };
 }
 
 /** The first query about an unknown commit starts its build (V13). */
-function noticePush(query: URLSearchParams, scene: Scene, project: VercelProject): void {
+function noticePush(query: URLSearchParams, scene: SimContext, project: VercelProject): void {
   const sha = query.get('sha');
   if (sha === null || project.link === undefined || scene.world.vercel.settings.builds === 'never') return;
   if (project.deployments.some((each) => each.sha === sha)) return;
@@ -102,11 +102,11 @@ function passes(query: URLSearchParams, deployment: VercelDeployment): boolean {
 }
 
 /** All deployments of these projects, each as it is now. */
-function every(scene: Scene, projects: readonly VercelProject[]): Placed[] {
+function every(scene: SimContext, projects: readonly VercelProject[]): Placed[] {
   return projects.flatMap((project) => {
     settleBuilds(scene, project);
     return project.deployments.map((deployment) => ({ project, deployment }));
   });
 }
 
-const unknown = (): Answer => vercelError(404, 'not_found', 'The deployment could not be found.');
+const unknown = (): SimResponse => vercelError(404, 'not_found', 'The deployment could not be found.');

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { edit } from '../control/edit.ts';
-import { one, vercelProject } from '../control/places.ts';
-import type { Scene } from '../world/world.ts';
+import { findOrThrow, vercelProject } from '../control/lookup.ts';
+import type { SimContext } from '../state/world.ts';
 import { finishBuild, settleBuilds, startBuild } from './builds.ts';
 import type { VercelDeployment, VercelProject, VercelVariable } from './state.ts';
 import { addVariable } from './variables.ts';
@@ -93,15 +93,15 @@ export const vercelEdits = {
 
 function variableIn(owner: VercelProject, input: { key: string; target: VercelVariable['target'][number]; branch?: string | undefined }): VercelVariable {
   const where = `${input.key} for ${input.target}${input.branch === undefined ? '' : ` on ${input.branch}`}`;
-  return one(
+  return findOrThrow(
     `variable ${where} in ${owner.name}`,
     owner.variables,
     (each) => each.key === input.key && each.target.includes(input.target) && (input.branch === undefined || each.gitBranch === input.branch),
   );
 }
 
-function buildIn(scene: Scene, owner: VercelProject, sha: string | undefined, id: string | undefined): VercelDeployment {
+function buildIn(scene: SimContext, owner: VercelProject, sha: string | undefined, id: string | undefined): VercelDeployment {
   settleBuilds(scene, owner);
   const matches = (each: VercelDeployment): boolean => (id === undefined || each.id === id) && (sha === undefined || each.sha === sha);
-  return one(`build of ${sha ?? id ?? 'anything'} in ${owner.name}`, owner.deployments.toReversed(), matches);
+  return findOrThrow(`build of ${sha ?? id ?? 'anything'} in ${owner.name}`, owner.deployments.toReversed(), matches);
 }

@@ -1,15 +1,15 @@
-import type { Answer, Incoming, Json } from '../wire/answer.ts';
-import { numberOf, objectOf, stringOf } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
+import { numberOf, objectOf, stringOf } from '../wire/message.ts';
 import { vercelError } from './errors.ts';
 import { variableShape } from './shapes.ts';
 import type { VercelProject, VercelTarget, VercelVariable } from './state.ts';
-import { type Refusal, type VariableWish, writeVariable } from './variables.ts';
+import { type Refusal, type VariableInput, writeVariable } from './variables.ts';
 
 const targets: readonly string[] = ['production', 'preview', 'development'];
 const types: readonly string[] = ['encrypted', 'sensitive', 'plain', 'system'];
 
-export function listVariables(request: Incoming, scene: Scene, project: VercelProject): Answer {
+export function listVariables(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   const { query } = request;
   const { settings } = scene.world.vercel;
   const until = numberOf(query, 'until', Number.MAX_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER);
@@ -31,21 +31,21 @@ export function listVariables(request: Incoming, scene: Scene, project: VercelPr
   };
 }
 
-export function getVariable(request: Incoming, scene: Scene, project: VercelProject): Answer {
+export function getVariable(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   const found = find(request, project);
   if (found === undefined || isHidden(scene, found)) return gone();
   const { value, ...rest } = variableShape(found, 'plain');
   return { status: 200, body: found.type === 'sensitive' ? rest : { ...rest, value } };
 }
 
-export function removeVariable(request: Incoming, _scene: Scene, project: VercelProject): Answer {
+export function removeVariable(request: SimRequest, _scene: SimContext, project: VercelProject): SimResponse {
   const found = find(request, project);
   if (found === undefined) return gone();
   project.variables.splice(project.variables.indexOf(found), 1);
   return { status: 200, body: variableShape(found, 'sealed') };
 }
 
-export function changeVariable(request: Incoming, scene: Scene, project: VercelProject): Answer {
+export function changeVariable(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   const found = find(request, project);
   if (found === undefined) return gone();
   const given = objectOf(request.body);
@@ -61,23 +61,29 @@ export function changeVariable(request: Incoming, scene: Scene, project: VercelP
   return { status: 200, body: variableShape(found, 'sealed') };
 }
 
-export function createVariables(request: Incoming, scene: Scene, project: VercelProject): Answer {
+export function createVariables(request: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   const many = Array.isArray(request.body);
   const wanted: unknown[] = many ? (request.body as unknown[]) : [request.body];
-  const wishes = wanted.map(wishOf);
-  const wrong = wishes.find((wish) => typeof wish === 'string');
+  const wishes = wanted.map(parseVariable);
+  const wrong = wishes.find((input) => typeof input === 'string');
   if (wrong !== undefined) return vercelError(400, 'bad_request', `Invalid request: ${wrong}`);
-  const [rejected] = (wishes as VariableWish[]).flatMap((wish) => rejection(scene, project, wish) ?? []);
+  const [rejected] = (wishes as VariableInput[]).flatMap((input) => rejection(scene, project, input) ?? []);
   if (rejected) return rejected;
   const created: Json[] = [];
   const failed: Json[] = [];
-  for (const wish of wishes as VariableWish[]) {
-    const outcome = write(scene, project, wish, request.query.get('upsert') === 'true');
+  for (const input of wishes as VariableInput[]) {
+    const outcome = write(scene, project, input, request.query.get('upsert') === 'true');
     if (wishes.length === 1 && 'code' in outcome && outcome.code === 'ENV_CONFLICT') return vercelError(403, 'ENV_ALREADY_EXISTS', outcome.message);
     if ('id' in outcome) created.push(variableShape(outcome, 'sealed'));
     else
       failed.push({
-        error: { ...outcome, key: wish.key, envVarKey: wish.key, target: wish.target, ...(wish.gitBranch === undefined ? {} : { gitBranch: wish.gitBranch }) },
+        error: {
+          ...outcome,
+          key: input.key,
+          envVarKey: input.key,
+          target: input.target,
+          ...(input.gitBranch === undefined ? {} : { gitBranch: input.gitBranch }),
+        },
       });
   }
   const [first] = failed;
@@ -85,14 +91,14 @@ export function createVariables(request: Incoming, scene: Scene, project: Vercel
   return { status: 201, body: { created: many ? created : created[0], failed } };
 }
 
-function write(scene: Scene, project: VercelProject, wish: VariableWish, upsert: boolean): VercelVariable | Refusal {
-  const refused = scene.world.vercel.settings.refuseKeys.includes(wish.key);
-  if (refused) return { code: 'INVALID_ENV_KEY', message: `The name ${wish.key} is not accepted.` };
-  return writeVariable(scene, project, scene.world.vercel.settings.enforceSensitive ? { ...wish, type: 'sensitive' } : wish, upsert);
+function write(scene: SimContext, project: VercelProject, input: VariableInput, upsert: boolean): VercelVariable | Refusal {
+  const refused = scene.world.vercel.settings.refuseKeys.includes(input.key);
+  if (refused) return { code: 'INVALID_ENV_KEY', message: `The name ${input.key} is not accepted.` };
+  return writeVariable(scene, project, scene.world.vercel.settings.enforceSensitive ? { ...input, type: 'sensitive' } : input, upsert);
 }
 
 /** Returns the parsed variable or an error message. */
-function wishOf(value: unknown): VariableWish | string {
+function parseVariable(value: unknown): VariableInput | string {
   const given = objectOf(value);
   if (given === undefined) return 'should be object';
   const key = stringOf(given, 'key');
@@ -120,17 +126,18 @@ function wishOf(value: unknown): VariableWish | string {
   };
 }
 
-const find = (request: Incoming, project: VercelProject): VercelVariable | undefined =>
+const find = (request: SimRequest, project: VercelProject): VercelVariable | undefined =>
   project.variables.find((each) => each.id === request.params['variable']);
 
-const gone = (): Answer => vercelError(404, 'not_found', 'The environment variable was not found.');
+const gone = (): SimResponse => vercelError(404, 'not_found', 'The environment variable was not found.');
 
-const isHidden = (scene: Scene, { target }: VercelVariable): boolean => scene.world.vercel.settings.hideProduction === true && target.includes('production');
+const isHidden = (scene: SimContext, { target }: VercelVariable): boolean =>
+  scene.world.vercel.settings.hideProduction === true && target.includes('production');
 
-const notSensitive = (): Answer => vercelError(400, 'bad_request', 'This team allows only sensitive variables.');
+const notSensitive = (): SimResponse => vercelError(400, 'bad_request', 'This team allows only sensitive variables.');
 
 /** Why the whole request is refused because of one variable. */
-function rejection(scene: Scene, project: VercelProject, { gitBranch, type }: VariableWish): Answer | undefined {
+function rejection(scene: SimContext, project: VercelProject, { gitBranch, type }: VariableInput): SimResponse | undefined {
   const { anyBranch, unpushedBranches, enforceSensitive } = scene.world.vercel.settings;
   if (enforceSensitive === 'refuse' && type !== 'sensitive') return notSensitive();
   if (gitBranch === undefined || anyBranch) return undefined;

@@ -1,6 +1,6 @@
-import type { Answer, Json } from '../wire/answer.ts';
+import type { Json, SimResponse } from '../wire/message.ts';
 
 /** Vercel's error shape. */
-export function vercelError(status: number, code: string, message: string, more: Json = {}): Answer {
+export function vercelError(status: number, code: string, message: string, more: Json = {}): SimResponse {
   return { status, body: { error: { code, message, ...more } } };
 }

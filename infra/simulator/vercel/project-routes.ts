@@ -1,11 +1,11 @@
-import { type Answer, type Incoming, objectOf } from '../wire/answer.ts';
-import type { Scene } from '../world/world.ts';
+import type { SimContext } from '../state/world.ts';
+import { objectOf, type SimRequest, type SimResponse } from '../wire/message.ts';
 import { settleBuilds } from './builds.ts';
 import { vercelError } from './errors.ts';
 import { projectShape } from './shapes.ts';
 import type { VercelProject } from './state.ts';
 
-export function getProject({ query }: Incoming, scene: Scene, project: VercelProject): Answer {
+export function getProject({ query }: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   settleBuilds(scene, project);
   const { promotion } = project;
   const link = project.link && scene.world.vercel.settings.anyBranch ? { ...project.link, productionBranch: '' } : project.link;
@@ -13,13 +13,13 @@ export function getProject({ query }: Incoming, scene: Scene, project: VercelPro
   return { status: 200, body: { ...projectShape({ ...project, link }), lastAliasRequest } };
 }
 
-export function updateProject({ body }: Incoming, _scene: Scene, project: VercelProject): Answer {
+export function updateProject({ body }: SimRequest, _scene: SimContext, project: VercelProject): SimResponse {
   const wanted = objectOf(body)?.['autoAssignCustomDomains'];
   if (typeof wanted === 'boolean') project.autoAssignCustomDomains = wanted;
   return { status: 200, body: projectShape(project) };
 }
 
-export function promote({ params }: Incoming, scene: Scene, project: VercelProject): Answer {
+export function promote({ params }: SimRequest, scene: SimContext, project: VercelProject): SimResponse {
   settleBuilds(scene, project);
   const found = project.deployments.find(({ id }) => id === params['deployment']);
   if (found?.state !== 'READY' || found.target !== 'production') return vercelError(422, 'unprocessable_entity', 'Not a ready production deployment.');
@@ -29,7 +29,7 @@ export function promote({ params }: Incoming, scene: Scene, project: VercelProje
   return { status: 201 };
 }
 
-export function listCustomEnvironments(_request: Incoming, _scene: Scene, { customEnvironments = [], createdAt }: VercelProject): Answer {
+export function listCustomEnvironments(_request: SimRequest, _scene: SimContext, { customEnvironments = [], createdAt }: VercelProject): SimResponse {
   const environments = customEnvironments.map((slug) => ({ id: `env_${slug}`, slug, type: 'preview', createdAt, updatedAt: createdAt }));
   return { status: 200, body: { accountLimit: { total: 12 }, environments } };
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ask, at } from '../ask.ts';
-import { departures, description } from '../published/conform.ts';
+import { at, sendRequest } from '../ask.ts';
+import { description, responseViolations } from '../published/conform.ts';
 import { demo } from '../seed.ts';
 import { type Sim, startSim } from '../sim.ts';
 
@@ -15,9 +15,9 @@ afterEach(() => sim.stop());
 
 const envs = (query = ''): string => `${sim.urls.vercel}/v10/projects/storefront/env${query}`;
 const variable = (key: string, value: string, more: object = {}) => ({ key, value, type: 'encrypted', target: ['preview'], gitBranch: 'feat/cart', ...more });
-const write = (body: unknown, query = '?upsert=true') => ask('POST', envs(query), body);
-const deployments = (query: string) => ask('GET', `${sim.urls.vercel}/v7/deployments?projectId=${demo.vercelProject}&${query}`);
-const listed = async (query = '?decrypt=true') => at((await ask('GET', envs(query))).json, 'envs') as Record<string, unknown>[];
+const write = (body: unknown, query = '?upsert=true') => sendRequest('POST', envs(query), body);
+const deployments = (query: string) => sendRequest('GET', `${sim.urls.vercel}/v7/deployments?projectId=${demo.vercelProject}&${query}`);
+const listed = async (query = '?decrypt=true') => at((await sendRequest('GET', envs(query))).json, 'envs') as Record<string, unknown>[];
 
 describe('Vercel responses', () => {
   it('match the SDK schemas', async () => {
@@ -27,24 +27,25 @@ describe('Vercel responses', () => {
     const { sha } = sim.control.edit('github.push', { branch: 'feat/cart' });
     const list = await deployments(`sha=${sha}`);
     const build = at(list.json, 'deployments', 0, 'uid');
-    const answers: [string, Awaited<ReturnType<typeof ask>>][] = [
+    const answers: [string, Awaited<ReturnType<typeof sendRequest>>][] = [
       ['POST /v10/projects/{idOrName}/env', created],
-      [`GET ${project}`, await ask('GET', `${sim.urls.vercel}/v9/projects/storefront`)],
-      ['GET /v10/projects/{idOrName}/env', await ask('GET', envs())],
-      ['GET /v1/projects/{idOrName}/env/{id}', await ask('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[0]}`)],
-      ['GET /v1/projects/{idOrName}/env/{id}', await ask('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[1]}`)],
+      [`GET ${project}`, await sendRequest('GET', `${sim.urls.vercel}/v9/projects/storefront`)],
+      ['GET /v10/projects/{idOrName}/env', await sendRequest('GET', envs())],
+      ['GET /v1/projects/{idOrName}/env/{id}', await sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[0]}`)],
+      ['GET /v1/projects/{idOrName}/env/{id}', await sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${ids[1]}`)],
       ['GET /v7/deployments', list],
-      ['GET /v13/deployments/{idOrUrl}', await ask('GET', `${sim.urls.vercel}/v13/deployments/${build}`)],
-      ['POST /v13/deployments', await ask('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, { name: 'storefront', deploymentId: build })],
-      [`DELETE ${project}/env/{id}`, await ask('DELETE', `${sim.urls.vercel}/v9/projects/storefront/env/${ids[0]}`)],
+      ['GET /v13/deployments/{idOrUrl}', await sendRequest('GET', `${sim.urls.vercel}/v13/deployments/${build}`)],
+      ['POST /v13/deployments', await sendRequest('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, { name: 'storefront', deploymentId: build })],
+      [`DELETE ${project}/env/{id}`, await sendRequest('DELETE', `${sim.urls.vercel}/v9/projects/storefront/env/${ids[0]}`)],
     ];
-    for (const [operation, answer] of answers) expect([operation, departures(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
+    for (const [operation, answer] of answers)
+      expect([operation, responseViolations(published, operation, answer.status, answer.json)]).toEqual([operation, []]);
   });
 });
 
 describe('Vercel’s projects', () => {
   it('are found by id or name, for the team that owns them', async () => {
-    const get = (path: string) => ask('GET', `${sim.urls.vercel}/v9/projects/${path}`);
+    const get = (path: string) => sendRequest('GET', `${sim.urls.vercel}/v9/projects/${path}`);
     const answers = await Promise.all(
       [demo.vercelProject, 'storefront', `storefront?teamId=${demo.vercelTeam}`, 'storefront?teamId=team_other', 'nothing'].map((path) => get(path)),
     );
@@ -56,10 +57,10 @@ describe('Vercel’s projects', () => {
 describe('an unknown project', () => {
   it('returns 404, or is created on demand if enabled', async () => {
     const url = `${sim.urls.vercel}/v10/projects/prj_Mine/env?upsert=true&teamId=${demo.vercelTeam}`;
-    expect((await ask('POST', url, variable('A', '1'))).status).toBe(404);
+    expect((await sendRequest('POST', url, variable('A', '1'))).status).toBe(404);
     sim.control.set({ vercel: { unknownProjects: 'make' } });
-    expect((await ask('POST', url, variable('A', '1'))).status).toBe(201);
-    const list = await ask('GET', `${sim.urls.vercel}/v7/deployments?projectId=prj_Mine&sha=abc`);
+    expect((await sendRequest('POST', url, variable('A', '1'))).status).toBe(201);
+    const list = await sendRequest('GET', `${sim.urls.vercel}/v7/deployments?projectId=prj_Mine&sha=abc`);
     expect(list.json).toMatchObject({ deployments: [{ projectId: 'prj_Mine', readyState: 'BUILDING' }] });
   });
 });
@@ -117,7 +118,7 @@ describe('Vercel’s variables', () => {
     );
     sim.control.set({ vercel: { decryptLists: false } });
     expect(await shown('?decrypt=true')).toContainEqual(['A', false, false]);
-    const one = (index: number) => ask('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${at(json, 'created', index, 'id')}`);
+    const one = (index: number) => sendRequest('GET', `${sim.urls.vercel}/v1/projects/storefront/env/${at(json, 'created', index, 'id')}`);
     expect((await one(0)).json).toMatchObject({ value: 'plain-text', decrypted: true });
     expect(at((await one(1)).json, 'value')).toBeUndefined();
   });
@@ -127,7 +128,7 @@ describe('Vercel’s variables', () => {
     sim.control.set({ vercel: { pageSize: 2 } });
     const seen: string[] = [];
     for (let until: unknown = '', page = 0; until !== null && page < 9; page += 1) {
-      const { json } = await ask('GET', envs(`?decrypt=true&until=${until}`));
+      const { json } = await sendRequest('GET', envs(`?decrypt=true&until=${until}`));
       seen.push(...(at(json, 'envs') as { key: string }[]).map((each) => each.key));
       until = at(json, 'pagination', 'next');
     }
@@ -156,7 +157,7 @@ describe('Vercel’s variables', () => {
     const again = sim.control.edit('vercel.recreate', { key: 'A', branch: 'feat/cart' });
     expect(again.id).not.toBe(id);
     sim.control.edit('vercel.delete', { key: 'A' });
-    expect((await ask('DELETE', `${sim.urls.vercel}/v9/projects/storefront/env/${again.id}`)).status).toBe(404);
+    expect((await sendRequest('DELETE', `${sim.urls.vercel}/v9/projects/storefront/env/${again.id}`)).status).toBe(404);
   });
 });
 
@@ -168,7 +169,7 @@ describe('Vercel’s deployments', () => {
     expect((await deployments(`sha=${main.sha}&target=production`)).json).toMatchObject({ deployments: [{ target: 'production' }] });
     expect((await deployments(`sha=${sha}&target=production`)).json).toMatchObject({ deployments: [] });
     const { id, url } = sim.control.edit('vercel.finish', { sha });
-    expect((await ask('GET', `${sim.urls.vercel}/v13/deployments/${url}`)).json).toMatchObject({ id, readyState: 'READY', status: 'READY' });
+    expect((await sendRequest('GET', `${sim.urls.vercel}/v13/deployments/${url}`)).json).toMatchObject({ id, readyState: 'READY', status: 'READY' });
   });
 
   it('can fail', async () => {
@@ -198,7 +199,7 @@ describe('Vercel’s deployments', () => {
 
   it('are built again from a commit of the linked repository, and from no other', async () => {
     const start = (git: object) =>
-      ask('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, { name: 'storefront', gitSource: { ref: 'feat/cart', sha: 'abc', ...git } });
+      sendRequest('POST', `${sim.urls.vercel}/v13/deployments?forceNew=1`, { name: 'storefront', gitSource: { ref: 'feat/cart', sha: 'abc', ...git } });
     expect(await start({ type: 'github', repoId: demo.repositoryId })).toMatchObject({
       status: 200,
       json: { readyState: 'BUILDING', gitSource: { sha: 'abc' } },

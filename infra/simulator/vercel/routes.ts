@@ -37,9 +37,10 @@
  * `customEnvironmentSlugOrId` and `customEnvironment`. Verified.
  * - V23 Overlapping variable writes return 400 `envs_ongoing_update` (setting `updateMs`). From public clients. Not verified.
  */
-import type { Answer, Incoming } from '../wire/answer.ts';
+
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
 import type { Routes } from '../wire/router.ts';
-import type { Scene } from '../world/world.ts';
 import { createDeployment, getDeployment, listDeployments } from './deploy-routes.ts';
 import { changeVariable, createVariables, getVariable, listVariables, removeVariable } from './env-routes.ts';
 import { vercelError } from './errors.ts';
@@ -47,7 +48,7 @@ import { getProject, listCustomEnvironments, promote, updateProject } from './pr
 import { findProject } from './projects.ts';
 import type { VercelProject } from './state.ts';
 
-export const vercelRoutes: Routes<Scene> = {
+export const vercelRoutes: Routes<SimContext> = {
   'GET /v9/projects/:project': inProject(getProject),
   'PATCH /v9/projects/:project': inProject(updateProject),
   'POST /v10/projects/:project/promote/:deployment': inProject(promote),
@@ -64,8 +65,8 @@ export const vercelRoutes: Routes<Scene> = {
 };
 
 /** Finds the project by id or name, for the team that asks. */
-function inProject(then: (request: Incoming, scene: Scene, project: VercelProject) => Answer) {
-  return (request: Incoming, scene: Scene): Answer => {
+function inProject(then: (request: SimRequest, scene: SimContext, project: VercelProject) => SimResponse) {
+  return (request: SimRequest, scene: SimContext): SimResponse => {
     const team = request.query.get('teamId');
     const project = findProject(scene, request.params['project'] ?? '', team);
     if (team !== null && !scene.world.vercel.projects.some((each) => each.accountId === team)) return vercelError(403, 'forbidden', 'Not authorized');

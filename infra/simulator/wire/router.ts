@@ -1,7 +1,7 @@
-import type { Answer, Incoming } from './answer.ts';
+import type { SimRequest, SimResponse } from './message.ts';
 
 /** Handlers are synchronous, so each request is atomic. */
-export type Handler<Context> = (request: Incoming, context: Context) => Answer;
+export type Handler<Context> = (request: SimRequest, context: Context) => SimResponse;
 
 /**
  * Routes by `METHOD /pattern`. A part `:name` takes one segment, `:name+` takes the rest of the path, slashes included.

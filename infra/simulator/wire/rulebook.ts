@@ -3,7 +3,7 @@ import type { Provider, Rule, RuleInput } from './rule.ts';
 import { ruleSchema } from './rule.ts';
 
 /** A rule and its remaining counts. */
-export interface StandingRule {
+export interface ActiveRule {
   readonly id: number;
   readonly rule: Rule;
   skip: number;
@@ -14,7 +14,7 @@ export interface StandingRule {
 }
 
 /** The latency and action that apply to one request. */
-export interface Fate {
+export interface Faults {
   readonly latencyMs: number;
   readonly rule?: Rule;
 }
@@ -22,7 +22,7 @@ export interface Fate {
 const order = ['hold', 'hang', 'kill', 'drop', 'reset', 'nonsense', 'fail'] as const;
 
 export interface Rulebook {
-  rules: StandingRule[];
+  rules: ActiveRule[];
   next: number;
 }
 
@@ -42,18 +42,18 @@ export function addRule(book: Rulebook, input: RuleInput): number {
 /** Removes the given rules, or all, and returns those that never matched. */
 export function dropRules(book: Rulebook, ids?: readonly number[]): Rule[] {
   const dropped = book.rules.filter(({ id }) => ids === undefined || ids.includes(id));
-  book.rules = book.rules.filter((standing) => !dropped.includes(standing));
+  book.rules = book.rules.filter((active) => !dropped.includes(active));
   return dropped.filter(({ met }) => met === undefined).map(({ rule }) => rule);
 }
 
 /** Selects and consumes the rules for a request. The newest latency rule wins. */
-export function meet(book: Rulebook, provider: Provider, method: string, path: string): Fate {
-  const matching = book.rules.filter((standing) => concerns(standing.rule, provider, method, path));
-  const latency = matching.filter((standing) => standing.rule.latencyMs !== undefined).at(-1);
+export function matchRules(book: Rulebook, provider: Provider, method: string, path: string): Faults {
+  const matching = book.rules.filter((active) => concerns(active.rule, provider, method, path));
+  const latency = matching.filter((active) => active.rule.latencyMs !== undefined).at(-1);
   const latencyMs = latency === undefined || !use(book, latency) ? 0 : (latency.rule.latencyMs ?? 0);
   for (const effect of order) {
-    for (const standing of matching) {
-      if (standing.rule[effect] !== undefined && use(book, standing)) return { latencyMs, rule: standing.rule };
+    for (const active of matching) {
+      if (active.rule[effect] !== undefined && use(book, active)) return { latencyMs, rule: active.rule };
     }
   }
   return { latencyMs };
@@ -67,14 +67,14 @@ function concerns(rule: Rule, provider: Provider, method: string, path: string):
 }
 
 /** True when the rule takes effect now; false while it lets requests pass. */
-function use(book: Rulebook, standing: StandingRule): boolean {
-  if (standing.skip > 0) {
-    standing.skip -= 1;
+function use(book: Rulebook, active: ActiveRule): boolean {
+  if (active.skip > 0) {
+    active.skip -= 1;
     return false;
   }
-  standing.met = true;
-  if (standing.times === undefined) return true;
-  standing.times -= 1;
-  if (standing.times <= 0) book.rules = book.rules.filter((other) => other !== standing);
+  active.met = true;
+  if (active.times === undefined) return true;
+  active.times -= 1;
+  if (active.times <= 0) book.rules = book.rules.filter((other) => other !== active);
   return true;
 }

@@ -1,12 +1,12 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Answer, Incoming } from './answer.ts';
+import { corruptResponse } from './corrupt-response.ts';
 import type { Exchange } from './exchange.ts';
 import type { LoggedRequest } from './log.ts';
-import { broken } from './nonsense.ts';
+import type { SimRequest, SimResponse } from './message.ts';
 import type { Provider, Rule } from './rule.ts';
-import type { Fate } from './rulebook.ts';
+import type { Faults } from './rulebook.ts';
 
 /** What a provider's server needs of the cloud behind it. */
 export interface Backend {
@@ -16,19 +16,19 @@ export interface Backend {
   /** Numbers and logs the request. */
   arrive(method: string, path: string, query: string, body: string): LoggedRequest;
   /** Reports that this request will get no response. */
-  hangs(request: Incoming): void;
+  hangs(request: SimRequest): void;
   show(exchange: Exchange): void;
   /** Returns an authentication error, if any. */
-  refuse(request: Incoming): Answer | undefined;
-  meet(method: string, path: string): Fate;
+  refuse(request: SimRequest): SimResponse | undefined;
+  meet(method: string, path: string): Faults;
   /** False once the cloud is stopped: nothing is performed any more. */
   open(): boolean;
   /** Resolves to true when the request is resumed, or false when it is dropped. */
   hold(): Promise<boolean>;
   /** Routes the request and updates the state. */
-  perform(request: Incoming): Answer;
+  perform(request: SimRequest): SimResponse;
   /** The provider's error shape. */
-  error(status: number, message: string, code?: string): Answer;
+  error(status: number, message: string, code?: string): SimResponse;
 }
 
 export interface Listening {
@@ -70,7 +70,7 @@ async function exchange(backend: Backend, message: IncomingMessage, response: Se
   const entry = backend.arrive(request.method, request.path, request.query.toString(), request.text);
   const shown: Exchange = { provider: backend.provider, request };
   backend.show(shown);
-  const answerWith = (answer: Answer): void => {
+  const answerWith = (answer: SimResponse): void => {
     shown.answer = answer;
     send(response, entry, answer);
   };
@@ -90,11 +90,11 @@ async function exchange(backend: Backend, message: IncomingMessage, response: Se
   if (answer.locked) entry.locked = true;
   if (rule?.kill !== undefined) process.kill(rule.kill, 'SIGKILL');
   if (rule?.kill !== undefined || rule?.drop) return void response.socket?.destroy();
-  if (rule?.nonsense !== undefined) return send(response, entry, broken(answer, rule.nonsense));
+  if (rule?.nonsense !== undefined) return send(response, entry, corruptResponse(answer, rule.nonsense));
   answerWith(answer);
 }
 
-async function read(backend: Backend, message: IncomingMessage): Promise<Incoming> {
+async function read(backend: Backend, message: IncomingMessage): Promise<SimRequest> {
   const chunks: Buffer[] = [];
   for await (const chunk of message) chunks.push(chunk as Buffer);
   const text = Buffer.concat(chunks).toString('utf8');
@@ -113,18 +113,18 @@ function parsed(text: string): unknown {
   }
 }
 
-function failure(backend: Backend, fail: NonNullable<Rule['fail']>): Answer {
+function failure(backend: Backend, fail: NonNullable<Rule['fail']>): SimResponse {
   const answer = backend.error(fail.status, fail.message ?? `the fake cloud was told to fail this request`, fail.code);
   return fail.retryAfter === undefined ? answer : { ...answer, headers: { ...answer.headers, 'retry-after': String(fail.retryAfter) } };
 }
 
-function send(response: ServerResponse, entry: LoggedRequest, answer: Answer): void {
+function send(response: ServerResponse, entry: LoggedRequest, answer: SimResponse): void {
   entry.status = answer.status;
   respond(response, answer);
 }
 
 /** Sends the response, without a body for 204 and 304. */
-export function respond(response: ServerResponse, answer: Answer): void {
+export function respond(response: ServerResponse, answer: SimResponse): void {
   if (response.destroyed) return;
   const empty = answer.status === 204 || answer.status === 304;
   const text = empty ? '' : (answer.raw ?? (answer.body === undefined ? '' : JSON.stringify(answer.body)));

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { CredentialSpec, OpCall } from '../../model/op/op.ts';
+import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 
 export const credential: CredentialSpec = { variable: 'CLERK_SECRET_KEY', createAt: 'https://dashboard.clerk.com/last-active?path=api-keys' };

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
-import type { OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import { redirectAllow } from './redirect-allow.ts';
 
 const url = 'https://pr-7.acme.example/sso-callback';

@@ -3,7 +3,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { didYouMean } from '../../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../../errors/quoted.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
-import type { Connection, CredentialSpec } from '../../model/op/op.ts';
+import type { Connection, CredentialSpec } from '../../model/op/call.ts';
 
 const matching = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { ProviderRequest } from '../../model/op/op.ts';
+import type { ProviderRequest } from '../../model/op/call.ts';
 import { type ProviderHttpOptions, providerHttp } from './client.ts';
 
 const epoch = Date.UTC(2026, 0, 5, 12, 0, 0);

@@ -1,7 +1,7 @@
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { WriteGuard } from '../../model/op/bind.ts';
-import type { CredentialSpec, ProviderHttp, ProviderRequest } from '../../model/op/op.ts';
+import type { CredentialSpec, ProviderHttp, ProviderRequest } from '../../model/op/call.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { classify, isBusy } from './classify.ts';
 import { credentialHint } from './credential.ts';

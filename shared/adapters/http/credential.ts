@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import type { CredentialSpec } from '../../model/op/op.ts';
+import type { CredentialSpec } from '../../model/op/call.ts';
 
 /** @throws LockkeeperError PROVIDER_AUTH if the credential is missing, blank or not valid in a header. The error never includes the value. */
 export function requireCredential(spec: CredentialSpec, values: Readonly<Record<string, string>>, line: string): string {

@@ -1,4 +1,4 @@
-import type { ProviderRequest } from '../../model/op/op.ts';
+import type { ProviderRequest } from '../../model/op/call.ts';
 
 export interface WireBody {
   readonly type: string;

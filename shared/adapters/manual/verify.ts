@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isPlainMap } from '../../errors/quoted.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
-import type { Connection, CredentialSpec, OpCall } from '../../model/op/op.ts';
+import type { Connection, CredentialSpec, OpCall } from '../../model/op/call.ts';
 import { isValue, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { connection, providerFor } from '../http-api/api-block.ts';

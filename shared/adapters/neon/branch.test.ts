@@ -4,7 +4,7 @@ import { context, resolve } from '../../../infra/adapter-testing/op-contract.ts'
 import { demo } from '../../../infra/simulator/seed.ts';
 import { simWorld } from '../../../test/contract/sim-world.ts';
 import type { Params } from '../../model/config/plan.ts';
-import type { OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import type { Value } from '../../model/op/value.ts';
 import { branch } from './branch.ts';
 

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';

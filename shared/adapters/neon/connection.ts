@@ -1,6 +1,6 @@
 import { unescape as percentDecoded } from 'node:querystring';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { Outputs } from '../../model/op/op.ts';
+import type { Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { invalid, known, oneValue } from '../params/param.ts';
 import type { NeonCall } from './provider.ts';

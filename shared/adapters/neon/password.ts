@@ -1,7 +1,7 @@
 /** A Neon branch inherits its parent's passwords. An ancestor's password is only compared here, never stored or returned. */
 
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
-import type { Applied, Outputs } from '../../model/op/op.ts';
+import type { Applied, Outputs } from '../../model/op/resource.ts';
 import { connectionOf, type Login, type Selection } from './connection.ts';
 import type { NeonCall } from './provider.ts';
 import { isMarkedForReset, listOperations, resetPassword, revealPassword } from './requests.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { CredentialSpec, OpCall } from '../../model/op/op.ts';
+import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
 
 export const credential: CredentialSpec = { variable: 'NEON_API_KEY', createAt: 'https://console.neon.tech/app/settings/api-keys' };
 export const baseUrl = { variable: 'NEON_API_URL', default: 'https://console.neon.tech/api/v2' };

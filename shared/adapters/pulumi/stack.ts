@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import type { Op, StackLine } from '../../model/op/op.ts';
+import type { StackLine } from '../../model/op/kinds.ts';
+import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { noResource } from '../params/no-resource.ts';

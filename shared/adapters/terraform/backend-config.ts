@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { backendId } from '../../iac/terraform/backend.ts';
 import type { BackendConfig } from '../../model/iac/tool-work.ts';
-import type { StackLine } from '../../model/op/op.ts';
+import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, outputsOf, type Resolved, type ResolvedParams } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { invalid } from '../params/param.ts';

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import type { OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { createDeployment, type Deployment } from './deployment.ts';
 import { findProject, type GitLink } from './project.ts';

@@ -1,5 +1,5 @@
 /** Which deployment serves a commit. Vercel cancels builds that would change nothing; the branch's previous deployment then keeps serving. */
-import type { OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import { type Deployment, deploymentsOf, deploymentsOfBranch, isCanceled } from './deployment.ts';
 
 export interface CommitBuilds {

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import type { ReleaseContext } from '../../model/config/plan.ts';
-import type { Applied, LiveResource, Op, OpCall, Reading, ResourceChange } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
 import { stateDigest } from '../params/digest.ts';
 import { keyText } from '../params/param.ts';

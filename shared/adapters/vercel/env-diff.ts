@@ -1,4 +1,4 @@
-import type { ResourceChange } from '../../model/op/op.ts';
+import type { ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
 import { sha256 } from '../params/digest.ts';
 import { invalid } from '../params/param.ts';

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
-import type { LiveResource, Op, OpCall, Outputs, Previous, Reading, Remembered } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { LiveResource, Outputs, Previous, Reading, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { scalar, value } from '../../plan/value-forms.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';

@@ -2,7 +2,8 @@
 
 import type { Problem } from '../../errors/error.ts';
 import type { Params } from '../../model/config/plan.ts';
-import type { OpCall, Preflight, PreflightFinding } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Preflight, PreflightFinding } from '../../model/op/op.ts';
 import { deploymentsOfBranch } from './deployment.ts';
 import { findProject, promotesAutomatically } from './project.ts';
 import { projectOf } from './provider.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 import { teamQuery } from './provider.ts';
 

@@ -1,7 +1,7 @@
 /** Moves production traffic to a staged deployment (V18). Every step can be repeated. */
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import { path } from '../http/path.ts';
 import { type Deployment, deploymentsOfBranch, findDeployment, isReady } from './deployment.ts';
 import type { ProjectRecord } from './project.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { CredentialSpec, OpCall } from '../../model/op/op.ts';
+import type { CredentialSpec, OpCall } from '../../model/op/call.ts';
 
 export const credential: CredentialSpec = { variable: 'VERCEL_TOKEN', createAt: 'https://vercel.com/account/settings/tokens' };
 export const baseUrl = { variable: 'VERCEL_API_URL', default: 'https://api.vercel.com' };

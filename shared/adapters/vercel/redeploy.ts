@@ -4,7 +4,9 @@
  */
 
 import { LockkeeperError } from '../../errors/error.ts';
-import type { OpCall, Outputs, RedeployStatus, Remembered } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { RedeployStatus } from '../../model/op/kinds.ts';
+import type { Outputs, Remembered } from '../../model/op/resource.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
 import { type Deployment, deploymentFailed, deploymentsOfBranch, isFailed, isReady, outputsOf, startedByLockkeeper, withBranchUrl } from './deployment.ts';

@@ -2,7 +2,8 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Params } from '../../model/config/plan.ts';
-import type { AdoptedLine, LiveResource } from '../../model/op/op.ts';
+import type { AdoptedLine } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { sha256, stateDigest } from '../params/digest.ts';
 import { everyBranch, isTarget } from './target.ts';
 

@@ -1,6 +1,7 @@
 import type { Scalar } from '../../model/config/plan.ts';
 import { isIntent } from '../../model/ledger/entry.ts';
-import type { Op, Outputs } from '../../model/op/op.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Outputs } from '../../model/op/resource.ts';
 import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';

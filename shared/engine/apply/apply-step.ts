@@ -1,6 +1,6 @@
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { ManualOp } from '../../model/op/op.ts';
+import type { ManualOp } from '../../model/op/kinds.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { consumeOverride } from '../../store/overrides/override.ts';

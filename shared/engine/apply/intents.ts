@@ -1,7 +1,9 @@
 import { type Entry, isIntent, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import type { Op, OpCall, Remembered } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Remembered } from '../../model/op/resource.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

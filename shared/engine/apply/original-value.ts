@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Entry, Original } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { Previous } from '../../model/op/op.ts';
+import type { Previous } from '../../model/op/resource.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';

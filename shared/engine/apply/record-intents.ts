@@ -3,7 +3,7 @@ import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { withinSize, withoutRestoreState } from '../../model/ledger/previous-value.ts';
-import type { LiveResource } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { maxLineBytes, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';

@@ -1,6 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
-import type { Outputs } from '../../model/op/op.ts';
+import type { Outputs } from '../../model/op/resource.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { InspectContext } from './context.ts';
 import { registerOutputs } from './inspect.ts';

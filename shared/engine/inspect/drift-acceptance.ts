@@ -1,6 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { LiveResource } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';

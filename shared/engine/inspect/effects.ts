@@ -1,6 +1,6 @@
 import { type Action, type Effect, type GivenOutputs, type PathEffect, sortEffects } from '../../model/approval/effect.ts';
 import type { AcceptedDrift } from '../../model/approval/plan-document.ts';
-import type { LiveResource, ResourceChange } from '../../model/op/op.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { hashOfValue, outputsOf } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { LiveResource } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { fingerprintKey } from '../../secrets/keys.ts';

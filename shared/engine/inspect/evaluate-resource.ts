@@ -1,7 +1,8 @@
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
-import type { LiveResource, Op, ResourceChange } from '../../model/op/op.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { adoptionHint, type SuggestedCommands } from '../../model/run/suggested-commands.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';

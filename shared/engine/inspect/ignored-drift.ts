@@ -1,5 +1,5 @@
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { ResourceChange } from '../../model/op/op.ts';
+import type { ResourceChange } from '../../model/op/resource.ts';
 import { ignoredPaths, ignoreRulesForResource } from '../../model/scan/ignored.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';

@@ -5,7 +5,7 @@ import type { Params, PlanValue } from '../../model/config/plan.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { type PreviousValue, type RecordedValue, recordedValue } from '../../model/ledger/previous-value.ts';
-import type { LiveResource, Reading, ResourceChange } from '../../model/op/op.ts';
+import type { LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { encryptValue } from '../values/encrypted-value.ts';

@@ -1,33 +1,33 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { answer } from '../../../test/support/ports/people.ts';
-import { approvedRun, deployedTo, plannedIn } from '../../../test/support/ports/rounds.ts';
-import { stillSealed } from '../../../test/support/ports/still-sealed.ts';
-import { commitOf, openWorkbench, planOf, planPath, scopeOf, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { answer } from '../../../test/support/harness/approvals.ts';
+import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
+import { approvedRun, deployedTo, plannedIn } from '../../../test/support/harness/rounds.ts';
+import { decryptableRunItems } from '../../../test/support/invariants/run-secrets.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
-let bench: Workbench;
+let harness: Harness;
 beforeEach(() => {
-  bench = openWorkbench();
+  harness = createHarness();
 });
 
 const producer = { id: 'p', things: { x: '1' } };
 const dependent = { id: 'd', things: { y: { from: 'p.once' }, z: '${lines.p.once} of ${lines.p.value}' } };
 const scope = scopeOf(7);
-const entryOf = async (line: string, at = 0) => (await readLedgerLine(bench.memory.table, scope, line))?.entries[at];
-const value = (name: string) => bench.provider.find(name)?.value;
-const release = (commit: string, lines: readonly object[] = [producer, dependent]) => bench.release(7, commit, lines);
+const entryOf = async (line: string, at = 0) => (await readLedgerLine(harness.memory.table, scope, line))?.entries[at];
+const value = (name: string) => harness.provider.find(name)?.value;
+const release = (commit: string, lines: readonly object[] = [producer, dependent]) => harness.release(7, commit, lines);
 
 /** Starts a CLI run in the same scope. */
 async function commanded(commit: string, lines: readonly object[], options: Partial<Run['options']>, intent: 'plan' | 'apply' = 'apply'): Promise<Run> {
-  bench.pull(7, commit, lines);
-  const id = await bench.command({ commit, intent, scope: 'pr-7', options: { busy: 'fail', ...options } });
-  await bench.quiet();
-  return bench.run(id);
+  harness.pull(7, commit, lines);
+  const id = await harness.command({ commit, intent, scope: 'pr-7', options: { busy: 'fail', ...options } });
+  await harness.quiet();
+  return harness.run(id);
 }
-const lineOf = async (run: Run, id: string) => (await bench.report(run.id)).lines.find((line) => line.id === id);
+const lineOf = async (run: Run, id: string) => (await harness.report(run.id)).lines.find((line) => line.id === id);
 
 describe('a once-only output', () => {
   it('is written once and then tracked only by fingerprints (R1.80, R1.81, I3)', async () => {
@@ -35,15 +35,15 @@ describe('a once-only output', () => {
     expect([value('y'), value('z')]).toEqual(['told-once-of-id-1', 'told-once-of-id-1 of 1']);
     expect(await entryOf('p')).toMatchObject({ onceFingerprints: { once: { mac: expect.any(String) } } });
     expect((await entryOf('d'))?.onceInputs).toEqual({ 'p.once': expect.anything(), '${lines.p.once} of ${lines.p.value}': expect.anything() });
-    const writes = bench.provider.writes.length;
+    const writes = harness.provider.writes.length;
     const again = await release('two');
-    expect(await bench.statuses(again.id)).toEqual({ p: 'unchanged', d: 'unchanged' });
-    expect(bench.provider.writes.length).toBe(writes);
-    const stored = JSON.stringify([bench.memory.items(), ...bench.bucket.keys().flatMap((key) => bench.bucket.bodies(key)), bench.logged]);
+    expect(await harness.statuses(again.id)).toEqual({ p: 'unchanged', d: 'unchanged' });
+    expect(harness.provider.writes.length).toBe(writes);
+    const stored = JSON.stringify([harness.memory.items(), ...harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)), harness.logged]);
     expect(stored).not.toContain('told-once-of');
   });
 
-  it.each<[string, string, (b: Workbench) => void, readonly object[]]>([
+  it.each<[string, string, (b: Harness) => void, readonly object[]]>([
     ['was changed outside Lockkeeper', 'was changed outside Lockkeeper', (b) => void b.provider.edit('y', 'by hand'), [producer, dependent]],
     ['is gone', 'would be created', (b) => b.provider.remove('y'), [producer, dependent]],
     ['would get one thing more', 'would be created', () => undefined, [producer, { ...dependent, things: { ...dependent.things, w: '1' } }]],
@@ -56,22 +56,22 @@ describe('a once-only output', () => {
     ],
   ])('is unavailable to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE, R1.81)', async (_what, why, happens, lines) => {
     await release('one');
-    happens(bench);
-    const before = bench.provider.names();
+    happens(harness);
+    const before = harness.provider.names();
     const planned = await commanded('two', lines, { reconcile: true }, 'plan');
     expect(planned.outcome).toBe('failed');
-    const told = (await bench.report(planned.id)).lines.at(-1);
+    const told = (await harness.report(planned.id)).lines.at(-1);
     expect(told).toMatchObject({
       status: 'blocked',
       problem: { code: 'OUTPUT_UNAVAILABLE', message: expect.stringContaining(why), hint: expect.stringContaining('recreate p') },
     });
     const run = await commanded('three', lines, { reconcile: true });
-    expect((await bench.report(run.id)).lines.at(-1)).toMatchObject({ status: 'blocked', problem: { code: 'OUTPUT_UNAVAILABLE' } });
-    expect(bench.provider.names()).toEqual(before);
+    expect((await harness.report(run.id)).lines.at(-1)).toMatchObject({ status: 'blocked', problem: { code: 'OUTPUT_UNAVAILABLE' } });
+    expect(harness.provider.names()).toEqual(before);
   });
 
   it('is unavailable from an adopted resource', async () => {
-    bench.provider.edit('x', '1');
+    harness.provider.edit('x', '1');
     const run = await release('one');
     expect(await lineOf(run, 'd')).toMatchObject({ status: 'blocked', problem: { code: 'OUTPUT_UNAVAILABLE' } });
   });
@@ -80,30 +80,30 @@ describe('a once-only output', () => {
     const waits = { id: 'd', things: { y: '${lines.p.once}@${lines.p.url}' } };
     const run = await release('one', [producer, waits]);
     expect(run.phase).toBe('waiting');
-    await bench.deployed('one', 'success');
-    await bench.quiet();
-    expect((await bench.run(run.id)).outcome).toBe('complete');
+    await harness.deployed('one', 'success');
+    await harness.quiet();
+    expect((await harness.run(run.id)).outcome).toBe('complete');
     expect(value('y')).toMatch(/^told-once-of-id-1@https:/);
-    expect(stillSealed(bench.memory.items())).toEqual([]);
+    expect(decryptableRunItems(harness.memory.items())).toEqual([]);
   });
 });
 
 it('survives an approved run waiting for a deployment (I1)', async () => {
   const waits = { id: 'd', things: { y: '${lines.p.once}@${lines.p.url}' } };
-  const waiting = await approvedRun(bench, 'one', [producer, waits], { scope: 'pr-7' });
+  const waiting = await approvedRun(harness, 'one', [producer, waits], { scope: 'pr-7' });
   expect(waiting.phase).toBe('waiting');
-  expect((await deployedTo(bench, waiting, 'one')).outcome).toBe('complete');
+  expect((await deployedTo(harness, waiting, 'one')).outcome).toBe('complete');
   expect(value('y')).toMatch(/^told-once-of-id-1@https:/);
-  expect(stillSealed(bench.memory.items())).toEqual([]);
+  expect(decryptableRunItems(harness.memory.items())).toEqual([]);
 });
 
 it('is discarded when its waiting run is superseded (I1)', async () => {
   const waits = { id: 'd', things: { y: '${lines.p.once}@${lines.p.url}' } };
   const run = await release('one', [producer, waits]);
-  expect(stillSealed(bench.memory.items())).toHaveLength(1);
+  expect(decryptableRunItems(harness.memory.items())).toHaveLength(1);
   await release('two', [producer]);
-  expect((await bench.run(run.id)).outcome).toBe('superseded');
-  expect(stillSealed(bench.memory.items())).toEqual([]);
+  expect((await harness.run(run.id)).outcome).toBe('superseded');
+  expect(decryptableRunItems(harness.memory.items())).toEqual([]);
 });
 
 describe('a line that is recreated', () => {
@@ -117,94 +117,94 @@ describe('a line that is recreated', () => {
     expect(await lineOf(planned, 'd')).toMatchObject({ status: 'pending' });
     const run = await commanded('three', [producer, dependent], option);
     expect(run.outcome).toBe('complete');
-    const report = await bench.report(run.id);
+    const report = await harness.report(run.id);
     expect(report.lines).toMatchObject([{ status: 'applied', notes: { recreated: 'thing x' } }, { status: 'applied' }]);
     expect(report.drift).toEqual([]);
-    expect([bench.provider.find('x')?.id, value('y')]).toEqual(['id-4', 'told-once-of-id-4']);
-    expect(await bench.statuses((await release('four')).id)).toEqual({ p: 'unchanged', d: 'unchanged' });
+    expect([harness.provider.find('x')?.id, value('y')]).toEqual(['id-4', 'told-once-of-id-4']);
+    expect(await harness.statuses((await release('four')).id)).toEqual({ p: 'unchanged', d: 'unchanged' });
   });
 
   it('is not recreated again by a retry', async () => {
     await release('one');
     const run = await commanded('two', [producer, dependent], option);
-    const id = await retryRun(bench.world(), run);
-    await bench.quiet();
-    expect(await bench.statuses(id)).toEqual({ p: 'unchanged', d: 'unchanged' });
-    expect(bench.provider.find('x')?.id).toBe('id-4');
+    const id = await retryRun(harness.world(), run);
+    await harness.quiet();
+    expect(await harness.statuses(id)).toEqual({ p: 'unchanged', d: 'unchanged' });
+    expect(harness.provider.find('x')?.id).toBe('id-4');
   });
 
   it('survives a rollback and is destroyed with its scope', async () => {
     await release('one');
-    bench.provider.faults.fail((call) => call.method === 'PATCH', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'the test refuses it' }));
+    harness.provider.faults.fail((call) => call.method === 'PATCH', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'the test refuses it' }));
     const run = await commanded('two', [producer, dependent], option);
     expect(run.outcome).toBe('failed');
-    expect(bench.provider.find('x')?.id).toBe('id-4');
-    expect((await bench.close(7, 'two')).outcome).toBe('complete');
-    expect(bench.provider.names()).toEqual([]);
+    expect(harness.provider.find('x')?.id).toBe('id-4');
+    expect((await harness.close(7, 'two')).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual([]);
   });
 
-  it.each<[string, readonly object[], (b: Workbench) => void, readonly string[]]>([
+  it.each<[string, readonly object[], (b: Harness) => void, readonly string[]]>([
     ['is not in the plan', [producer], () => undefined, ['q']],
     ['finds what nobody here has made', [producer, { id: 'n', things: { w: '1' } }], (b) => void b.provider.edit('w', '1'), ['n']],
   ])('is refused when it %s (USAGE)', async (_why, lines, happens, recreate) => {
     await release('one', [producer]);
-    happens(bench);
+    happens(harness);
     const run = await commanded('two', lines, { recreate });
     expect(run.outcome).toBe('failed');
-    const codes = [run.problem?.code, ...(await bench.report(run.id)).lines.map(({ problem }) => problem?.code)];
+    const codes = [run.problem?.code, ...(await harness.report(run.id)).lines.map(({ problem }) => problem?.code)];
     expect(codes).toContain('USAGE');
-    expect(bench.provider.find('x')?.id).toBe('id-1');
-    expect(bench.provider.find('w')?.id).toBe(recreate.includes('n') ? 'id-2' : undefined);
+    expect(harness.provider.find('x')?.id).toBe('id-1');
+    expect(harness.provider.find('w')?.id).toBe(recreate.includes('n') ? 'id-2' : undefined);
   });
 
   it('is refused where the thing was only adopted', async () => {
-    bench.provider.edit('x', '1');
+    harness.provider.edit('x', '1');
     await release('one', [producer]);
     const run = await commanded('two', [producer], option);
     expect(run.problem?.code).toBe('USAGE');
-    expect(bench.provider.find('x')?.id).toBe('id-1');
+    expect(harness.provider.find('x')?.id).toBe('id-1');
   });
 
   it.each(['after', 'lost'] as const)('ends with exactly one resource after a fault at any call (%s)', async (fate) => {
     for (let at = 0; ; at += 1) {
-      bench = openWorkbench();
+      harness = createHarness();
       await release('one');
-      bench.fates.plan(at, fate, (name) => name === 'provider.send' || name === 'table.write');
+      harness.fates.plan(at, fate, (name) => name === 'provider.send' || name === 'table.write');
       const run = await commanded('two', [producer, dependent], option);
-      if (bench.fates.met() === undefined) break;
-      await bench.sweep();
-      const now = await bench.run(run.id);
-      const told = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await bench.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
+      if (harness.fates.met() === undefined) break;
+      await harness.sweep();
+      const now = await harness.run(run.id);
+      const told = `${fate} ${at}: ${now.outcome} ${JSON.stringify(now.problem ?? (await harness.report(now.id)).lines.map(({ problem }) => problem?.code))}`;
       if (now.outcome !== 'complete') {
         const third = await commanded('three', [producer, dependent], option);
-        expect(third.outcome, `${told}; ${JSON.stringify(third.problem ?? (await bench.report(third.id)).lines)}`).toBe('complete');
+        expect(third.outcome, `${told}; ${JSON.stringify(third.problem ?? (await harness.report(third.id)).lines)}`).toBe('complete');
       }
-      expect(bench.provider.find('x')?.id, told).not.toBe('id-1');
-      expect(value('y'), told).toBe(`told-once-of-${bench.provider.find('x')?.id}`);
-      expect(bench.provider.names(), told).toHaveLength(3);
-      expect(await bench.statuses((await release('four')).id), told).toEqual({ p: 'unchanged', d: 'unchanged' });
+      expect(harness.provider.find('x')?.id, told).not.toBe('id-1');
+      expect(value('y'), told).toBe(`told-once-of-${harness.provider.find('x')?.id}`);
+      expect(harness.provider.names(), told).toHaveLength(3);
+      expect(await harness.statuses((await release('four')).id), told).toEqual({ p: 'unchanged', d: 'unchanged' });
     }
   });
 });
 
 describe('a recreated line in a protected environment', () => {
   const asked = async (): Promise<Run> => {
-    bench.code.commit(commitOf('zero'), planPath, planOf([producer, dependent]));
-    const id = await bench.command({
+    harness.code.commit(commitOf('zero'), planPath, planOf([producer, dependent]));
+    const id = await harness.command({
       commit: 'zero',
       environment: 'production',
       scope: 'main',
       branch: 'main',
       options: { busy: 'fail', recreate: ['p'] },
     });
-    await bench.quiet();
-    return bench.run(id);
+    await harness.quiet();
+    return harness.run(id);
   };
 
   it('needs one approval for the replacement and its dependents (P7, R1.81)', async () => {
-    await approvedRun(bench, 'zero', [producer, dependent]);
+    await approvedRun(harness, 'zero', [producer, dependent]);
     const run = await asked();
-    expect(plannedIn(bench, run).lines).toMatchObject([
+    expect(plannedIn(harness, run).lines).toMatchObject([
       {
         id: 'd',
         effects: [
@@ -217,25 +217,25 @@ describe('a recreated line in a protected environment', () => {
         effects: [{ action: 'replace', order: ['delete', 'create'], before: { mac: expect.any(String) }, after: { mac: expect.any(String) } }],
       },
     ]);
-    expect(await answer(bench, run)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete', question: { q: 1 } });
     expect(value('y')).toBe('told-once-of-id-4');
   });
 
   it('needs a new approval if the resource changed in the meantime (I7)', async () => {
-    await approvedRun(bench, 'zero', [producer, dependent]);
+    await approvedRun(harness, 'zero', [producer, dependent]);
     const run = await asked();
-    bench.provider.edit('x', 'by hand');
-    expect(await answer(bench, run)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
-    expect(bench.provider.find('x')?.id).toBe('id-1');
+    harness.provider.edit('x', 'by hand');
+    expect(await answer(harness, run)).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect(harness.provider.find('x')?.id).toBe('id-1');
   });
 
   it.each([1, 2, 3, 4, 5, 6, 7])('keeps its approval after a crash at write %i', async (at) => {
-    await approvedRun(bench, 'zero', [producer, dependent]);
+    await approvedRun(harness, 'zero', [producer, dependent]);
     const run = await asked();
-    bench.fates.plan(at, 'after', (name) => name === 'provider.send');
-    const ended = await answer(bench, run);
+    harness.fates.plan(at, 'after', (name) => name === 'provider.send');
+    const ended = await answer(harness, run);
     expect(ended.question?.q).toBe(1);
-    expect(bench.provider.names().filter((name) => name.startsWith('x='))).toEqual(['x=1']);
-    expect(bench.provider.find('x')?.id).not.toBe('id-1');
+    expect(harness.provider.names().filter((name) => name.startsWith('x='))).toEqual(['x=1']);
+    expect(harness.provider.find('x')?.id).not.toBe('id-1');
   });
 });

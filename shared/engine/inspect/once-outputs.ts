@@ -3,7 +3,7 @@ import { listed } from '../../errors/quoted.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { Outputs, ResourceChange } from '../../model/op/op.ts';
+import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
 import { hashOfValue, type OncePart, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';

@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
-import type { Op, ResourceChange } from '../../model/op/op.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { ResourceChange } from '../../model/op/resource.ts';
 import { scopeText } from '../../table/keys.ts';
 
 /** Builds the refusal for a resource that belongs to another line, in this scope or another. `owner.scope` is a scope key. */

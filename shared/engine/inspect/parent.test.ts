@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
-import { openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
 import { listItem } from '../../adapters/http-api/list-item/list-item.ts';
 import { createRegistry } from '../../adapters/registry.ts';
-import type { Op, ProviderHttp } from '../../model/op/op.ts';
+import type { ProviderHttp } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
 import { lockHolder, ParentBusy, releaseParentLock, takeParentLock } from '../../store/lease/parent-lock.ts';
 
 /** One object with a list, at an API in memory. `before` is called right before a write takes place. */
@@ -39,107 +40,107 @@ const item = (id: string, origin: string) => ({
 
 function openBench() {
   const { state, http } = shared();
-  const bench = openWorkbench('embedded', { registry: createRegistry([listItem as Op]), provider: http });
+  const harness = createHarness('embedded', { registry: createRegistry([listItem as Op]), provider: http });
   const tip = '9'.repeat(40);
-  bench.code.commit(tip, 'lockkeeper.yaml', policy);
-  bench.code.tips.set('main', tip);
-  return { bench, state };
+  harness.code.commit(tip, 'lockkeeper.yaml', policy);
+  harness.code.tips.set('main', tip);
+  return { harness, state };
 }
 
 /** Delivers each due line message once, as concurrent workers would. */
-async function otherWorkers(bench: Workbench): Promise<void> {
-  const ready = bench.queues.waiting().filter((one) => one.queue === 'lines' && one.at <= bench.clock.now()).length;
+async function otherWorkers(harness: Harness): Promise<void> {
+  const ready = harness.queues.waiting().filter((one) => one.queue === 'lines' && one.at <= harness.clock.now()).length;
   for (let count = 0; count < ready; count += 1) {
-    const taken = bench.queues.take('lines');
-    if (taken) await bench.deliver(taken);
+    const taken = harness.queues.take('lines');
+    if (taken) await harness.deliver(taken);
   }
 }
 
-const locks = (bench: Workbench) => bench.memory.items().filter(({ pk }) => pk.startsWith('PARENT#'));
+const locks = (harness: Harness) => harness.memory.items().filter(({ pk }) => pk.startsWith('PARENT#'));
 
 describe('a parent object shared by several lines (P3, R1.54)', () => {
   test('keeps the writes of two lines in one run (R1.95)', async () => {
-    const { bench, state } = openBench();
-    state.before = () => otherWorkers(bench);
-    const run = await bench.release(1, 'abc', [item('a', 'https://a.example'), item('b', 'https://b.example')], { providers });
+    const { harness, state } = openBench();
+    state.before = () => otherWorkers(harness);
+    const run = await harness.release(1, 'abc', [item('a', 'https://a.example'), item('b', 'https://b.example')], { providers });
     expect(run.outcome).toBe('complete');
     expect(state.origins).toEqual(['https://theirs.example', 'https://a.example', 'https://b.example']);
     expect(state.writes).toBe(2);
   });
 
   test('keeps the writes of two scopes in any environments (R1.84, R1.94)', async () => {
-    const { bench, state } = openBench();
-    bench.pull(1, 'one', [item('a', 'https://one.example')], { providers });
-    bench.pull(2, 'two', [item('a', 'https://two.example')], { providers });
-    const [one, two] = [await bench.event('opened', 1, 'one'), await bench.event('opened', 2, 'two')];
-    state.before = () => otherWorkers(bench);
-    await bench.quiet();
-    expect([(await bench.run(one)).outcome, (await bench.run(two)).outcome]).toEqual(['complete', 'complete']);
+    const { harness, state } = openBench();
+    harness.pull(1, 'one', [item('a', 'https://one.example')], { providers });
+    harness.pull(2, 'two', [item('a', 'https://two.example')], { providers });
+    const [one, two] = [await harness.event('opened', 1, 'one'), await harness.event('opened', 2, 'two')];
+    state.before = () => otherWorkers(harness);
+    await harness.quiet();
+    expect([(await harness.run(one)).outcome, (await harness.run(two)).outcome]).toEqual(['complete', 'complete']);
     expect(state.origins).toEqual(['https://theirs.example', 'https://one.example', 'https://two.example']);
-    await bench.close(1, 'one');
+    await harness.close(1, 'one');
     expect(state.origins).toEqual(['https://theirs.example', 'https://two.example']);
   });
 
   test('is locked by a destroy, using the parent recorded in the entry', async () => {
-    const { bench, state } = openBench();
-    await bench.release(1, 'one', [item('a', 'https://one.example')], { providers });
-    bench.pull(2, 'two', [item('a', 'https://two.example')], { providers });
-    const two = await bench.event('opened', 2, 'two');
-    const pull = bench.code.pulls.get(1);
-    if (pull) bench.code.pulls.set(1, { ...pull, open: false });
-    const one = await bench.event('closed', 1, 'one');
-    state.before = () => otherWorkers(bench);
-    await bench.quiet();
-    expect([(await bench.run(one)).outcome, (await bench.run(two)).outcome]).toEqual(['complete', 'complete']);
+    const { harness, state } = openBench();
+    await harness.release(1, 'one', [item('a', 'https://one.example')], { providers });
+    harness.pull(2, 'two', [item('a', 'https://two.example')], { providers });
+    const two = await harness.event('opened', 2, 'two');
+    const pull = harness.code.pulls.get(1);
+    if (pull) harness.code.pulls.set(1, { ...pull, open: false });
+    const one = await harness.event('closed', 1, 'one');
+    state.before = () => otherWorkers(harness);
+    await harness.quiet();
+    expect([(await harness.run(one)).outcome, (await harness.run(two)).outcome]).toEqual(['complete', 'complete']);
     expect(state.origins).toEqual(['https://theirs.example', 'https://two.example']);
   });
 
   test('costs two writes of the table, and none where nothing is to be written', async () => {
-    const { bench } = openBench();
-    await bench.release(1, 'abc', [item('a', 'https://a.example')], { providers });
-    const ofLocks = () => bench.memory.writes.filter(({ key }) => key.pk.startsWith('PARENT#')).length;
+    const { harness } = openBench();
+    await harness.release(1, 'abc', [item('a', 'https://a.example')], { providers });
+    const ofLocks = () => harness.memory.writes.filter(({ key }) => key.pk.startsWith('PARENT#')).length;
     expect(ofLocks()).toBe(2);
-    expect(locks(bench)).toMatchObject([{ released: true }]);
-    await bench.release(1, 'def', [item('a', 'https://a.example')], { providers });
+    expect(locks(harness)).toMatchObject([{ released: true }]);
+    await harness.release(1, 'def', [item('a', 'https://a.example')], { providers });
     expect(ofLocks()).toBe(2);
   });
 
   test('is writable again when the lock of a crashed worker expires', async () => {
-    const { bench, state } = openBench();
-    bench.fates.plan(0, 'before', (call) => call === 'provider.send' && locks(bench).some((lock) => lock['released'] !== true));
-    const run = await bench.release(1, 'abc', [item('a', 'https://a.example')], { providers });
-    expect(bench.fates.met()).toBeDefined();
+    const { harness, state } = openBench();
+    harness.fates.plan(0, 'before', (call) => call === 'provider.send' && locks(harness).some((lock) => lock['released'] !== true));
+    const run = await harness.release(1, 'abc', [item('a', 'https://a.example')], { providers });
+    expect(harness.fates.met()).toBeDefined();
     expect(run.outcome).toBe('complete');
     expect(state.origins).toEqual(['https://theirs.example', 'https://a.example']);
   });
 
   test('a lock that never comes free fails the line with LOCK_HELD, after a bounded wait', async () => {
-    const { bench, state } = openBench();
-    bench.pull(1, 'abc', [item('a', 'https://a.example')], { providers });
-    await bench.release(2, 'def', [item('a', 'https://b.example')], { providers });
-    const [lock] = locks(bench);
+    const { harness, state } = openBench();
+    harness.pull(1, 'abc', [item('a', 'https://a.example')], { providers });
+    await harness.release(2, 'def', [item('a', 'https://b.example')], { providers });
+    const [lock] = locks(harness);
     if (!lock) throw new Error('no lock');
-    await bench.memory.table.write(
+    await harness.memory.table.write(
       { pk: lock.pk, sk: lock.sk },
-      { set: { holder: 'frozen', expiresAt: bench.clock.now() + 86_400_000 }, remove: ['released'] },
+      { set: { holder: 'frozen', expiresAt: harness.clock.now() + 86_400_000 }, remove: ['released'] },
       { is: 'always' },
     );
-    const id = await bench.event('opened', 1, 'abc');
-    await bench.quiet();
-    expect(await bench.run(id)).toMatchObject({ outcome: 'failed' });
-    expect((await bench.lines(id))['a']?.applied?.problem ?? (await bench.lines(id))['a']?.result?.problem).toMatchObject({ code: 'LOCK_HELD' });
+    const id = await harness.event('opened', 1, 'abc');
+    await harness.quiet();
+    expect(await harness.run(id)).toMatchObject({ outcome: 'failed' });
+    expect((await harness.lines(id))['a']?.applied?.problem ?? (await harness.lines(id))['a']?.result?.problem).toMatchObject({ code: 'LOCK_HELD' });
     expect(state.origins).toEqual(['https://theirs.example', 'https://b.example']);
   });
 
   test('a name that carries a secret is refused before anything is sent', async () => {
-    const { bench, state } = openBench();
-    bench.secrets.set('SPOT', 'canary-in-a-path');
+    const { harness, state } = openBench();
+    harness.secrets.set('SPOT', 'canary-in-a-path');
     const secret = { ...item('a', 'https://a.example'), vars: { spot: { secret: 'env://SPOT' } }, parent: { path: '/config/{spot}', method: 'PATCH' } };
-    const run = await bench.release(1, 'abc', [secret], { providers });
+    const run = await harness.release(1, 'abc', [secret], { providers });
     expect(run.outcome).toBe('failed');
-    expect((await bench.report(run.id)).lines[0]?.problem?.code).toBe('SECRET_IN_IDENTITY');
-    expect([state.writes, locks(bench)]).toEqual([0, []]);
-    expect(JSON.stringify(bench.memory.items())).not.toContain('canary-in-a-path');
+    expect((await harness.report(run.id)).lines[0]?.problem?.code).toBe('SECRET_IN_IDENTITY');
+    expect([state.writes, locks(harness)]).toEqual([0, []]);
+    expect(JSON.stringify(harness.memory.items())).not.toContain('canary-in-a-path');
   });
 });
 
@@ -176,7 +177,7 @@ describe('the lock', () => {
 
   test.each(['done', 'never', 'late'] as const)('survives a lost response (%s)', async (effect) => {
     const { world, clock, memory } = table();
-    memory.faults.loseAnswer(written('PARENT#h', 'LEASE'), effect);
+    memory.faults.loseResponse(written('PARENT#h', 'LEASE'), effect);
     expect(await takeParentLock(world, 'h', one, clock.now() + 1000)).toMatchObject({ holder: one, fence: 1 });
   });
 

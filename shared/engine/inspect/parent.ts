@@ -1,6 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { Op, OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { type LockPorts, releaseParentLock, takeParentLock } from '../../store/lease/parent-lock.ts';

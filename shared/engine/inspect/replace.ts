@@ -1,6 +1,6 @@
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { LiveResource, ResourceChange } from '../../model/op/op.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { ApplyContext, EvaluatedResource, InspectContext } from './context.ts';

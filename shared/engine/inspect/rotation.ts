@@ -1,5 +1,5 @@
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { LiveResource, ResourceChange } from '../../model/op/op.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { OwnershipState } from './ownership.ts';

@@ -1,4 +1,5 @@
-import type { ActionOp, ManualOp, ResourceChange } from '../../model/op/op.ts';
+import type { ActionOp, ManualOp } from '../../model/op/kinds.ts';
+import type { ResourceChange } from '../../model/op/resource.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { evaluateAction } from '../apply/action.ts';

@@ -1,7 +1,8 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import { outputPlaceholder, sortEffects } from '../../model/approval/effect.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { FieldChange, Op, ResourceChange } from '../../model/op/op.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { FieldChange, ResourceChange } from '../../model/op/resource.ts';
 import type { Resolved, ResolvedParams, Value } from '../../model/op/value.ts';
 import { fieldHashes, hashOfValue, isValue, pendingIn, sideOf } from '../../model/op/value.ts';
 import type { NamedResource } from '../../model/run/run-line.ts';

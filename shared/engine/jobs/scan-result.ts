@@ -1,6 +1,6 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { ResourceChange } from '../../model/op/op.ts';
+import type { ResourceChange } from '../../model/op/resource.ts';
 import type { ScannedLine, ScannedResource } from '../../model/scan/scanned-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/context.ts';

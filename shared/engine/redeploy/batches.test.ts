@@ -29,7 +29,7 @@ describe('batches of redeploys (P8)', () => {
   it('never form a cycle', () => {
     const lines = plan('a1: a', 'b1: b', 'a2: a => b1', 'b2: b => a1');
     expect(shown(lines).join(' ').split(/[ +]/).sort()).toEqual(['a1', 'a2', 'b1', 'b2']);
-    expect(hasCircle(lines)).toBe(false);
+    expect(hasCycle(lines)).toBe(false);
   });
 
   it('are the same for the same plan, and none for a plan without writers', () => {
@@ -38,7 +38,7 @@ describe('batches of redeploys (P8)', () => {
 });
 
 /** Goes through lines and batches as a run does. */
-function hasCircle(lines: readonly RedeployNode[]): boolean {
+function hasCycle(lines: readonly RedeployNode[]): boolean {
   const batches = batchesOf(lines);
   const batchOf = (line: string) => batches.find((batch) => batch.lines.includes(line))?.id ?? '';
   const left = new Map([

@@ -1,5 +1,6 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import type { OpCall, Remembered } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Remembered } from '../../model/op/resource.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { toLookupTarget } from '../apply/intents.ts';
 

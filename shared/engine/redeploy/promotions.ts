@@ -1,7 +1,7 @@
 import { isScan } from '../../model/run/run-kind.ts';
 /** A promotion releases what its run wrote, so it follows those writes even without `depends_on`. */
 
-import type { OpCall } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';

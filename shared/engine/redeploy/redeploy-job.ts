@@ -1,7 +1,9 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import type { Op, OpCall, RedeployStatus } from '../../model/op/op.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { RedeployStatus } from '../../model/op/kinds.ts';
+import type { Op } from '../../model/op/op.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';

@@ -1,6 +1,6 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.ts';
-import type { ShownChange } from '../../model/op/op.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';

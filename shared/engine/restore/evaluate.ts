@@ -3,7 +3,7 @@
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { PreviousValue } from '../../model/ledger/previous-value.ts';
-import type { LiveResource } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';

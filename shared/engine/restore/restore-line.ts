@@ -2,7 +2,7 @@ import { isRetryableError, LockkeeperError, type Problem } from '../../errors/er
 import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { type PreviousValue, withRecordedValue } from '../../model/ledger/previous-value.ts';
-import type { LiveResource } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import { compareFingerprints, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { type LedgerContext, replaceEntry, toLookupTarget } from '../apply/intents.ts';

@@ -6,7 +6,7 @@ import { createdAddresses } from '../../iac/values/compare-changes.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
-import type { StackOp } from '../../model/op/op.ts';
+import type { StackOp } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';

@@ -4,7 +4,7 @@ import { resourceOf } from '../../model/approval/differences.ts';
 import { type Action, actionsOf, type Effect, isWrite, type SavedPlan, sortEffects } from '../../model/approval/effect.ts';
 import type { StackAction, StackChange, StackPlan, StackRoot } from '../../model/iac/tool-work.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import type { ShownChange } from '../../model/op/op.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
 import { fieldsOf, withinValueBudget } from './fields.ts';

@@ -4,7 +4,7 @@ import { truncateAddresses } from '../../model/iac/tool-record.ts';
 import type { StateVersion } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine, StackEntry, StackInputs } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { StackLine } from '../../model/op/op.ts';
+import type { StackLine } from '../../model/op/kinds.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';

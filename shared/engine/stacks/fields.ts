@@ -1,6 +1,6 @@
 import { isWithin, overlaps } from '../../iac/diff/attributes.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
-import type { ShownField } from '../../model/op/op.ts';
+import type { ShownField } from '../../model/op/resource.ts';
 import { hashOfValue, type Side } from '../../model/op/value.ts';
 
 /** Bytes of a line's item that resources with shown values may take, and characters of one value. */

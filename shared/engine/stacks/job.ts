@@ -4,7 +4,7 @@ import type { AdvanceJobPorts, ToolRequest } from '../../iac/jobs/tool-job.ts';
 import { roleTimeLimitMs } from '../../model/iac/role-time-limit.ts';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { StackLine } from '../../model/op/op.ts';
+import type { StackLine } from '../../model/op/kinds.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { LineSpec, StackSpec } from '../../model/run/run-line.ts';

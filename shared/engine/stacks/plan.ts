@@ -4,7 +4,7 @@ import { isWrite } from '../../model/approval/effect.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
-import type { StackOp } from '../../model/op/op.ts';
+import type { StackOp } from '../../model/op/kinds.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
 import { isDashboardRun, needsEffects } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';

@@ -1,4 +1,4 @@
-import type { StackOp } from '../../model/op/op.ts';
+import type { StackOp } from '../../model/op/kinds.ts';
 import type { JobOutcome } from '../../model/run/run-line.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';

@@ -4,7 +4,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { type Effect, isWrite, withoutSavedPlan } from '../../model/approval/effect.ts';
 import type { StackChange, StackPlan } from '../../model/iac/tool-work.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
-import type { ShownChange } from '../../model/op/op.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import type { Side } from '../../model/op/value.ts';
 import { type IgnoreRule, ignoredPaths } from '../../model/scan/ignored.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';

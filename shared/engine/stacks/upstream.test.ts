@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
-import { answer } from '../../../test/support/ports/people.ts';
-import { openStackBench, type StackBench, stackLine } from '../../../test/support/ports/stack-bench.ts';
+import { answer } from '../../../test/support/harness/approvals.ts';
+import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
 import { renderTerminal } from '../../render/terminal/terminal.ts';
 import { write } from '../../table/write.ts';
 
-async function asked({ bench }: StackBench, lines: readonly object[], commit = 'one'): Promise<Run> {
-  bench.clock.advance(1000);
-  bench.pull(7, commit, lines);
-  const id = await bench.command({ commit, environment: 'production', scope: 'main' });
-  await bench.quiet();
-  return bench.run(id);
+async function asked({ harness }: StackHarness, lines: readonly object[], commit = 'one'): Promise<Run> {
+  harness.clock.advance(1000);
+  harness.pull(7, commit, lines);
+  const id = await harness.command({ commit, environment: 'production', scope: 'main' });
+  await harness.quiet();
+  return harness.run(id);
 }
 
-const jobsOf = ({ runner }: StackBench): string[] => runner.began.map(({ work }) => `${work.do} ${work.root.path.slice('infra/'.length)}`);
+const jobsOf = ({ runner }: StackHarness): string[] => runner.began.map(({ work }) => `${work.do} ${work.root.path.slice('infra/'.length)}`);
 const pair = (a: string, b: string): object[] => [stackLine('net', { a }), stackLine('app', { b }, { depends_on: ['net'] })];
 
 test.each([
@@ -26,47 +26,47 @@ test.each([
   ],
   ['and uses its output', [stackLine('net', { a: '1' }, { outputs: ['a'] }), stackLine('app', { b: { from: 'net.a' } }, { depends_on: ['net'] })]],
 ])('a stack that depends on another %s is planned after that one is applied', async (_how, lines) => {
-  const self = openStackBench();
+  const self = createStackHarness();
   const first = await asked(self, lines);
-  expect((await self.bench.report(first.id)).lines.at(-1)).toMatchObject({ status: 'pending', waitingOn: 'net' });
-  const second = await answer(self.bench, first);
+  expect((await self.harness.report(first.id)).lines.at(-1)).toMatchObject({ status: 'pending', waitingOn: 'net' });
+  const second = await answer(self.harness, first);
   expect(jobsOf(self)).toEqual(['plan net', 'apply net', 'plan net', 'plan app']);
-  const text = renderTerminal(await self.bench.report(second.id), { colour: false, width: 200 });
+  const text = renderTerminal(await self.harness.report(second.id), { colour: false, width: 200 });
   expect(text).toContain('The dependencies of line app are applied.');
   expect(text).not.toMatch(/Stopped|moved/);
-  expect((await answer(self.bench, second)).outcome).toBe('complete');
+  expect((await answer(self.harness, second)).outcome).toBe('complete');
   expect(self.state('infra/app').live.get('thing.b')).toBe('1');
 });
 
 test('one approval is enough if only one of the two stacks changes', async () => {
-  const self = openStackBench();
-  await answer(self.bench, await answer(self.bench, await asked(self, pair('1', '1'))));
-  expect((await answer(self.bench, await asked(self, pair('2', '1'), 'two'))).outcome).toBe('complete');
-  expect((await answer(self.bench, await asked(self, pair('2', '2'), 'three'))).outcome).toBe('complete');
+  const self = createStackHarness();
+  await answer(self.harness, await answer(self.harness, await asked(self, pair('1', '1'))));
+  expect((await answer(self.harness, await asked(self, pair('2', '1'), 'two'))).outcome).toBe('complete');
+  expect((await answer(self.harness, await asked(self, pair('2', '2'), 'three'))).outcome).toBe('complete');
   expect([...self.state().live.values(), ...self.state('infra/app').live.values()]).toEqual(['2', '2']);
 });
 
 test('an upstream stack that always has changes is applied once, with a warning', async () => {
-  const self = openStackBench();
+  const self = createStackHarness();
   self.instead = () => void self.state().live.delete('thing.a');
   let run = await asked(self, [...pair('1', '1'), stackLine('web', { c: '1' }, { depends_on: ['app'] })]);
-  for (let stage = 0; stage < 3; stage += 1) run = await answer(self.bench, run);
+  for (let stage = 0; stage < 3; stage += 1) run = await answer(self.harness, run);
   expect(run.outcome).toBe('complete');
   expect(jobsOf(self).filter((job) => job.includes('apply'))).toEqual(['apply net', 'apply app', 'apply web']);
-  expect((await self.bench.report(run.id)).warnings).toMatchObject([{ message: expect.stringContaining('left for the next run') }]);
+  expect((await self.harness.report(run.id)).warnings).toMatchObject([{ message: expect.stringContaining('left for the next run') }]);
 });
 
 test('an approval that covers both plans, as older versions requested, does not apply the dependent one', async () => {
-  const self = openStackBench();
+  const self = createStackHarness();
   // While `net` is planned, `app` is given the spec that an older version stored.
   self.instead = () => {
     self.instead = undefined;
-    const { pk, sk, spec } = self.bench.memory.items().find((item) => item.sk === 'LINE#app') ?? expect.fail();
+    const { pk, sk, spec } = self.harness.memory.items().find((item) => item.sk === 'LINE#app') ?? expect.fail();
     const { links: _links, ...older } = spec as unknown as LineSpec;
-    return void write(self.bench.world(), { pk, sk }, { set: { spec: older } }, present);
+    return void write(self.harness.world(), { pk, sk }, { set: { spec: older } }, present);
   };
   const first = await asked(self, pair('1', '1'));
-  const second = await answer(self.bench, first);
+  const second = await answer(self.harness, first);
   expect(jobsOf(self)).toEqual(['plan net', 'plan app', 'apply net', 'plan net', 'plan app']);
-  expect((await answer(self.bench, second)).outcome).toBe('complete');
+  expect((await answer(self.harness, second)).outcome).toBe('complete');
 });

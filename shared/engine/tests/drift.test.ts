@@ -1,146 +1,146 @@
 import { describe, expect, test } from 'vitest';
-import { disagreements } from '../../../test/support/ports/agreement.ts';
-import { openWorkbench, scopeOf, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { createHarness, type Harness, scopeOf } from '../../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { present } from '../../ports/condition.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { ledgerKey } from '../../table/keys.ts';
 
 const lines = (value = '1') => [{ id: 'a', things: { x: value } }];
 
-async function command(bench: Workbench, commit: string, more: object = {}) {
-  const id = await bench.command({ commit, scope: 'pr-7', branch: 'feat-7', pullRequest: 7, ...more });
-  await bench.quiet();
-  return bench.run(id);
+async function command(harness: Harness, commit: string, more: object = {}) {
+  const id = await harness.command({ commit, scope: 'pr-7', branch: 'feat-7', pullRequest: 7, ...more });
+  await harness.quiet();
+  return harness.run(id);
 }
-const entry = async (bench: Workbench, line = 'a') => (await readLedgerLine(bench.memory.table, scopeOf(7), line))?.entries[0];
+const entry = async (harness: Harness, line = 'a') => (await readLedgerLine(harness.memory.table, scopeOf(7), line))?.entries[0];
 
 describe('a resource changed outside Lockkeeper', () => {
   test('is refused with DRIFT_CHANGED and left as it is (R0.4)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', lines());
-    bench.provider.edit('x', 'by hand');
-    const run = await bench.release(7, 'two', lines('2'));
-    const report = await bench.report(run.id);
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.edit('x', 'by hand');
+    const run = await harness.release(7, 'two', lines('2'));
+    const report = await harness.report(run.id);
     expect(report.lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'DRIFT_CHANGED' } });
     expect(report.drift).toMatchObject([{ kind: 'changed', line: 'a', resource: { key: 'thing:x' } }]);
-    expect(bench.provider.names()).toEqual(['x=by hand']);
-    expect(disagreements(bench)).toEqual([]);
+    expect(harness.provider.names()).toEqual(['x=by hand']);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('is reported by a plan (R0.8)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', lines());
-    bench.provider.edit('x', 'by hand');
-    const run = await command(bench, 'one', { intent: 'plan' });
-    expect((await bench.report(run.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'DRIFT_CHANGED' } });
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.edit('x', 'by hand');
+    const run = await command(harness, 'one', { intent: 'plan' });
+    expect((await harness.report(run.id)).lines[0]).toMatchObject({ status: 'blocked', problem: { code: 'DRIFT_CHANGED' } });
   });
 
   test('is overwritten by --reconcile, with a note (R0.10, R0.11)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', lines());
-    bench.provider.edit('x', 'by hand');
-    const run = await command(bench, 'one', { options: { busy: 'fail', reconcile: true } });
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.edit('x', 'by hand');
+    const run = await command(harness, 'one', { options: { busy: 'fail', reconcile: true } });
     expect(run.outcome).toBe('complete');
-    expect((await bench.report(run.id)).lines[0]?.notes).toMatchObject({ reconciled: 'true' });
-    expect(bench.provider.names()).toEqual(['x=1']);
+    expect((await harness.report(run.id)).lines[0]?.notes).toMatchObject({ reconciled: 'true' });
+    expect(harness.provider.names()).toEqual(['x=1']);
   });
 
   test('is accepted silently if it now matches the plan (R0.7)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', lines());
-    bench.provider.edit('x', '2');
-    const writes = bench.provider.writes.length;
-    const run = await bench.release(7, 'two', lines('2'));
-    expect(await bench.statuses(run.id)).toEqual({ a: 'unchanged' });
-    expect((await bench.report(run.id)).drift).toEqual([]);
-    expect(bench.provider.writes.length).toBe(writes);
-    expect((await bench.release(7, 'three', lines('3'))).outcome).toBe('complete');
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.edit('x', '2');
+    const writes = harness.provider.writes.length;
+    const run = await harness.release(7, 'two', lines('2'));
+    expect(await harness.statuses(run.id)).toEqual({ a: 'unchanged' });
+    expect((await harness.report(run.id)).drift).toEqual([]);
+    expect(harness.provider.writes.length).toBe(writes);
+    expect((await harness.release(7, 'three', lines('3'))).outcome).toBe('complete');
   });
 });
 
 describe('a resource recreated outside Lockkeeper', () => {
   test('is refused (R1.78)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', lines());
-    bench.provider.remove('x');
-    bench.provider.edit('x', 'other');
-    const run = await bench.release(7, 'two', lines('2'));
-    expect((await bench.report(run.id)).drift).toMatchObject([{ kind: 'changed', replaced: true }]);
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.remove('x');
+    harness.provider.edit('x', 'other');
+    const run = await harness.release(7, 'two', lines('2'));
+    expect((await harness.report(run.id)).drift).toMatchObject([{ kind: 'changed', replaced: true }]);
     expect(run.outcome).toBe('failed');
   });
 
   test('is adopted by a reconcile, so a destroy restores it (R0.12, R1.69)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', lines());
-    bench.provider.remove('x');
-    bench.provider.edit('x', 'other');
-    await command(bench, 'one', { options: { busy: 'fail', reconcile: true } });
-    expect(bench.provider.names()).toEqual(['x=1']);
-    expect(await entry(bench)).toMatchObject({ createdBy: 'adopted' });
-    await bench.close(7, 'one');
-    expect(bench.provider.names()).toEqual(['x=other']);
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.remove('x');
+    harness.provider.edit('x', 'other');
+    await command(harness, 'one', { options: { busy: 'fail', reconcile: true } });
+    expect(harness.provider.names()).toEqual(['x=1']);
+    expect(await entry(harness)).toMatchObject({ createdBy: 'adopted' });
+    await harness.close(7, 'one');
+    expect(harness.provider.names()).toEqual(['x=other']);
   });
 });
 
 describe('a resource that is gone', () => {
   test('is created again, and reported as missing (R0.5)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', lines());
-    bench.provider.remove('x');
-    const run = await bench.release(7, 'two', lines());
-    expect((await bench.report(run.id)).drift).toMatchObject([{ kind: 'missing' }]);
-    expect(bench.provider.names()).toEqual(['x=1']);
-    expect(disagreements(bench)).toEqual([]);
+    const harness = createHarness();
+    await harness.release(7, 'one', lines());
+    harness.provider.remove('x');
+    const run = await harness.release(7, 'two', lines());
+    expect((await harness.report(run.id)).drift).toMatchObject([{ kind: 'missing' }]);
+    expect(harness.provider.names()).toEqual(['x=1']);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 });
 
 describe('an unmanaged resource', () => {
   test('is adopted if it matches the plan (R1.77)', async () => {
-    const bench = openWorkbench();
-    bench.provider.edit('x', '1');
-    const run = await bench.release(7, 'one', lines());
-    expect(await bench.statuses(run.id)).toEqual({ a: 'unchanged' });
-    expect(await entry(bench)).toMatchObject({ createdBy: 'adopted', id: bench.provider.find('x')?.id });
-    expect(bench.provider.writes).toEqual([]);
+    const harness = createHarness();
+    harness.provider.edit('x', '1');
+    const run = await harness.release(7, 'one', lines());
+    expect(await harness.statuses(run.id)).toEqual({ a: 'unchanged' });
+    expect(await entry(harness)).toMatchObject({ createdBy: 'adopted', id: harness.provider.find('x')?.id });
+    expect(harness.provider.writes).toEqual([]);
   });
 
   test('is refused with ADOPT_REQUIRED where the line would change it (I5)', async () => {
-    const bench = openWorkbench();
-    bench.provider.edit('x', 'theirs');
-    const run = await bench.release(7, 'one', lines());
-    expect((await bench.report(run.id)).lines[0]?.problem?.code).toBe('ADOPT_REQUIRED');
-    expect(bench.provider.names()).toEqual(['x=theirs']);
+    const harness = createHarness();
+    harness.provider.edit('x', 'theirs');
+    const run = await harness.release(7, 'one', lines());
+    expect((await harness.report(run.id)).lines[0]?.problem?.code).toBe('ADOPT_REQUIRED');
+    expect(harness.provider.names()).toEqual(['x=theirs']);
   });
 
   test('not even --reconcile touches it (R0.2, R0.10)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', [{ id: 'b', things: { b: '1' } }]);
-    bench.provider.edit('x', 'theirs');
-    bench.pull(7, 'two', lines());
-    const run = await command(bench, 'two', { options: { busy: 'fail', reconcile: true } });
+    const harness = createHarness();
+    await harness.release(7, 'one', [{ id: 'b', things: { b: '1' } }]);
+    harness.provider.edit('x', 'theirs');
+    harness.pull(7, 'two', lines());
+    const run = await command(harness, 'two', { options: { busy: 'fail', reconcile: true } });
     expect(run.outcome).toBe('failed');
-    expect(bench.provider.find('x')?.value).toBe('theirs');
+    expect(harness.provider.find('x')?.value).toBe('theirs');
   });
 
   test('is listed as unmanaged by a plan, and what other scopes own is not (R0.13, R0.24, R1.39)', async () => {
-    const bench = openWorkbench();
-    bench.provider.edit('stranger', '1');
-    await bench.release(8, 'eight', [{ id: 'o', things: { others: '1' } }]);
-    await bench.release(7, 'one', lines());
-    const run = await command(bench, 'one', { intent: 'plan' });
-    expect((await bench.report(run.id)).drift).toMatchObject([{ kind: 'unmanaged', resource: { key: 'thing:stranger' } }]);
+    const harness = createHarness();
+    harness.provider.edit('stranger', '1');
+    await harness.release(8, 'eight', [{ id: 'o', things: { others: '1' } }]);
+    await harness.release(7, 'one', lines());
+    const run = await command(harness, 'one', { intent: 'plan' });
+    expect((await harness.report(run.id)).drift).toMatchObject([{ kind: 'unmanaged', resource: { key: 'thing:stranger' } }]);
   });
 });
 
 test('a fingerprint under another key is not comparable, never drift: the next clean read renews it (R1.79)', async () => {
-  const bench = openWorkbench();
-  await bench.release(7, 'one', lines());
-  const older = [{ ...(await entry(bench)), fingerprint: { key: 'older', mac: 'x' } }];
-  const plant = () => bench.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: older } }, present);
+  const harness = createHarness();
+  await harness.release(7, 'one', lines());
+  const older = [{ ...(await entry(harness)), fingerprint: { key: 'older', mac: 'x' } }];
+  const plant = () => harness.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: older } }, present);
   await plant();
-  const run = await bench.release(7, 'two', lines());
-  expect((await bench.report(run.id)).drift).toEqual([]);
-  expect((await entry(bench))?.fingerprint?.key).not.toBe('older');
+  const run = await harness.release(7, 'two', lines());
+  expect((await harness.report(run.id)).drift).toEqual([]);
+  expect((await entry(harness))?.fingerprint?.key).not.toBe('older');
   await plant();
-  expect((await bench.release(7, 'three', lines('3'))).outcome).toBe('complete');
+  expect((await harness.release(7, 'three', lines('3'))).outcome).toBe('complete');
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
 import { things } from '../../../test/support/ports/example-op.ts';
 import { written } from '../../../test/support/ports/memory-table.ts';
-import { commitOf, openWorkbench, planOf, planPath, scopeOf, type Workbench } from '../../../test/support/ports/workbench.ts';
 import { step } from '../../adapters/manual/step.ts';
 import { createRegistry } from '../../adapters/registry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
@@ -13,28 +13,28 @@ import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { writeOverride } from '../../store/overrides/override.ts';
 
 const registry = createRegistry([things as Op, step as Op]);
-const bench = (): Workbench => openWorkbench('embedded', { registry });
+const harness = (): Harness => createHarness('embedded', { registry });
 
 const manual = { id: 'invite', adapter: 'manual', op: 'step', title: 'Invite the bot', instructions: 'Open **settings** and press Invite.' };
 const needing = { id: 'b', things: { y: '2' }, depends_on: ['invite'] };
 const changes = [{ id: 'a', things: { x: '1' } }, manual, needing];
 
 /** Confirms a step without checking permissions. */
-async function confirmed(on: Workbench, line = 'invite', by = 'kim'): Promise<void> {
+async function confirmed(on: Harness, line = 'invite', by = 'kim'): Promise<void> {
   const found = await findStep(on.world(), scopeOf(7), line);
   if ('done' in found) throw new Error('it was done before');
   await confirmStep(on.world(), scopeOf(7), found, word(on, by));
   await on.quiet();
 }
 
-const word = (on: Workbench, name: string) => ({
+const word = (on: Harness, name: string) => ({
   by: { name, through: 'machine' as const },
   start: on.world().ids.fresh(),
   at: new Date(on.clock.now()).toISOString(),
 });
 
 test('an unconfirmed step blocks only its dependents and causes no rollback (R1.55)', async () => {
-  const on = bench();
+  const on = harness();
   const run = await on.release(7, 'one', changes);
   expect(run).toMatchObject({ phase: 'waiting', outcome: 'partial' });
   expect(await on.statuses(run.id)).toEqual({ a: 'applied', invite: 'waiting', b: 'waiting' });
@@ -49,7 +49,7 @@ test('an unconfirmed step blocks only its dependents and causes no rollback (R1.
 });
 
 test('a confirmation resumes the run and is recorded with its user (R1.55)', async () => {
-  const on = bench();
+  const on = harness();
   const run = await on.release(7, 'one', changes);
   await confirmed(on);
   expect(await on.run(run.id)).toMatchObject({ phase: 'done', outcome: 'complete' });
@@ -61,7 +61,7 @@ test('a confirmation resumes the run and is recorded with its user (R1.55)', asy
 });
 
 test('changed instructions need a new confirmation', async () => {
-  const on = bench();
+  const on = harness();
   await on.release(7, 'one', changes);
   await confirmed(on);
   const other = await on.release(7, 'two', [changes[0] as object, { ...manual, instructions: 'Do something else.' }, needing]);
@@ -75,7 +75,7 @@ test('changed instructions need a new confirmation', async () => {
 });
 
 test('a failure after a step was done rolls back what the run made, and leaves the step done (R1.55)', async () => {
-  const on = bench();
+  const on = harness();
   const run = await on.release(7, 'one', changes);
   on.provider.faults.fail((call) => call.name === 'y', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }), 10);
   await confirmed(on);
@@ -86,7 +86,7 @@ test('a failure after a step was done rolls back what the run made, and leaves t
 });
 
 test('a renamed line keeps what was done under its old name', async () => {
-  const on = bench();
+  const on = harness();
   await on.release(7, 'one', changes);
   await confirmed(on);
   const renamed = await on.release(7, 'two', [changes[0] as object, { ...manual, id: 'invited' }]);
@@ -95,7 +95,7 @@ test('a renamed line keeps what was done under its old name', async () => {
 });
 
 test('destroy forgets a step that has no undo', async () => {
-  const on = bench();
+  const on = harness();
   await on.release(7, 'one', changes);
   await confirmed(on);
   const destroyed = await on.close(7, 'one');
@@ -104,7 +104,7 @@ test('destroy forgets a step that has no undo', async () => {
 });
 
 test("destroy keeps a step's dependencies until its undo is confirmed (R1.71)", async () => {
-  const on = bench();
+  const on = harness();
   const withUndo = [changes[0] as object, { ...manual, undo: 'Remove the bot.', depends_on: ['a'] }, needing];
   await on.release(7, 'one', withUndo);
   await confirmed(on);
@@ -126,7 +126,7 @@ test("destroy keeps a step's dependencies until its undo is confirmed (R1.71)", 
 });
 
 test('a pull request inherits the completed steps of its branch (R1.30, R1.97)', async () => {
-  const on = bench();
+  const on = harness();
   on.code.tips.set('feat-7', commitOf('zero'));
   on.code.commit(commitOf('zero'), planPath, planOf([manual]));
   await on.command({ commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7' });
@@ -142,7 +142,7 @@ test('a pull request inherits the completed steps of its branch (R1.30, R1.97)',
 });
 
 test('a confirmation given while other lines are running is not lost (P5)', async () => {
-  const on = bench();
+  const on = harness();
   let phase: string | undefined;
   on.provider.faults.before(
     (call) => call.method === 'POST',
@@ -159,7 +159,7 @@ test('a confirmation given while other lines are running is not lost (P5)', asyn
 });
 
 test('a rename interrupted by a crash is completed, and destroy asks for one undo (R1.71, P4)', async () => {
-  const on = bench();
+  const on = harness();
   const undone = { ...manual, undo: 'Remove the bot.' };
   await on.release(7, 'one', [undone]);
   await confirmed(on);
@@ -173,4 +173,4 @@ test('a rename interrupted by a crash is completed, and destroy asks for one und
   expect(await on.statuses(closed.id)).toEqual({ bot: 'waiting' });
 });
 
-const hasNewName = (on: Workbench): boolean => on.memory.items().some(({ sk, entries }) => sk === 'LEDGER#bot' && (entries as unknown[]).length > 0);
+const hasNewName = (on: Harness): boolean => on.memory.items().some(({ sk, entries }) => sk === 'LEDGER#bot' && (entries as unknown[]).length > 0);

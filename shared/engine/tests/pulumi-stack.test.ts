@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { answer } from '../../../test/support/ports/people.ts';
-import { openPulumiBench, type PulumiBench, pulumiLine } from '../../../test/support/ports/pulumi-bench.ts';
+import { answer } from '../../../test/support/harness/approvals.ts';
+import { createPulumiHarness, type PulumiHarness, pulumiLine } from '../../../test/support/harness/pulumi.ts';
 import type { Run } from '../../model/run/run.ts';
 
 /** Whole runs with the real Pulumi driver and the fake Pulumi. */
@@ -12,36 +12,36 @@ const program = (size: number) => ({
 });
 
 /** A production run waiting for approval. */
-async function asked({ bench }: PulumiBench, changes: readonly object[], commit: string): Promise<Run> {
-  bench.clock.advance(1000);
-  bench.pull(7, commit, changes);
-  const id = await bench.command({ commit, environment: 'production', scope: 'main' });
-  await bench.quiet();
-  return bench.run(id);
+async function asked({ harness }: PulumiHarness, changes: readonly object[], commit: string): Promise<Run> {
+  harness.clock.advance(1000);
+  harness.pull(7, commit, changes);
+  const id = await harness.command({ commit, environment: 'production', scope: 'main' });
+  await harness.quiet();
+  return harness.run(id);
 }
 
 test('without approval, one job previews and updates the stack and returns its outputs', async () => {
-  const self = openPulumiBench();
+  const self = createPulumiHarness();
   self.program('one', 'net', program(1));
   const lines = [pulumiLine('net', { outputs: ['url', 'secret'] }), { id: 'app', things: { x: { from: 'net.url' }, y: { from: 'net.secret' } } }];
-  const run = await self.bench.release(7, 'one', lines);
-  expect(await self.bench.report(run.id)).toMatchObject({ status: 'complete' });
-  expect(self.bench.provider.names()).toEqual(['x=a-1', 'y=CANARY-output']);
+  const run = await self.harness.release(7, 'one', lines);
+  expect(await self.harness.report(run.id)).toMatchObject({ status: 'complete' });
+  expect(self.harness.provider.names()).toEqual(['x=a-1', 'y=CANARY-output']);
   expect(self.calls.filter((call) => /^(preview|up)/.test(call)).map((call) => call.split(' ')[0])).toEqual(['preview', 'up']);
   expect(self.calls.find((call) => call.startsWith('up'))).toContain('--skip-preview');
   self.program('two', 'net', program(1));
-  const again = await self.bench.release(7, 'two', lines);
-  expect(await self.bench.statuses(again.id)).toMatchObject({ net: 'unchanged' });
+  const again = await self.harness.release(7, 'two', lines);
+  expect(await self.harness.statuses(again.id)).toMatchObject({ net: 'unchanged' });
 });
 
 test('an approved update follows its saved plan after a fresh preview (R4.1, R4.5)', async () => {
-  const self = openPulumiBench();
+  const self = createPulumiHarness();
   self.program('one', 'net', program(1));
   const run = await asked(self, [pulumiLine('net')], 'one');
   expect(run).toMatchObject({ phase: 'awaiting', question: { q: 1 } });
   expect(self.backend().world()).toEqual({});
   self.calls.length = 0;
-  expect(await answer(self.bench, run)).toMatchObject({ phase: 'done', outcome: 'complete' });
+  expect(await answer(self.harness, run)).toMatchObject({ phase: 'done', outcome: 'complete' });
   expect(self.backend().world()).toMatchObject({ a: { size: 1 }, b: {} });
   const last = self.calls.filter((call) => /^(preview|up)/.test(call));
   expect(last.at(-2)).toBe('preview --json --non-interactive --color never --stack dev');
@@ -49,28 +49,28 @@ test('an approved update follows its saved plan after a fresh preview (R4.1, R4.
 });
 
 test('a change after approval stops the update and needs a new approval (R4.6, R4.8)', async () => {
-  const self = openPulumiBench();
+  const self = createPulumiHarness();
   self.program('one', 'net', program(1));
-  await self.bench.release(7, 'one', [pulumiLine('net')]);
-  const other = openPulumiBench();
+  await self.harness.release(7, 'one', [pulumiLine('net')]);
+  const other = createPulumiHarness();
   other.program('one', 'net', program(1));
   const run = await asked(other, [pulumiLine('net')], 'one');
   other.backend().write('dev', self.backend().read('dev') ?? { resources: [], outputs: {}, pending: [] });
-  const state = await answer(other.bench, run);
+  const state = await answer(other.harness, run);
   expect(state).toMatchObject({ round: 2 });
   // An update without changes records the existing stack.
   expect(other.backend().world()).toEqual({});
 });
 
 test('I1: no stack value is stored, including an old secret quoted in a plan violation', async () => {
-  const self = openPulumiBench();
+  const self = createPulumiHarness();
   const resources = { a: bucket({ password: { 'fn::secret': 'CANARY-secret' }, note: 'CANARY-plain' }) };
   self.program('one', 'net', { resources, outputs: { secret: { 'fn::secret': 'CANARY-output' } } });
   const run = await asked(self, [pulumiLine('net')], 'one');
   self.mischief({ plays: { up: { stdout: refusal, exit: 1 } } });
-  await answer(self.bench, run);
+  await answer(self.harness, run);
   expect(self.calls.some((call) => call.startsWith('up'))).toBe(true);
-  expect(JSON.stringify(self.bench.memory.items())).not.toContain('CANARY');
+  expect(JSON.stringify(self.harness.memory.items())).not.toContain('CANARY');
 });
 
 const refusal = `${JSON.stringify({
@@ -87,12 +87,12 @@ const refusal = `${JSON.stringify({
 })}\n`;
 
 test('closing the pull request destroys the stack', async () => {
-  const self = openPulumiBench();
+  const self = createPulumiHarness();
   self.program('one', 'net', program(1));
-  await self.bench.release(7, 'one', [pulumiLine('net')]);
+  await self.harness.release(7, 'one', [pulumiLine('net')]);
   expect(Object.keys(self.backend().world())).toEqual(['a', 'b']);
-  const run = await self.bench.close(7, 'one');
-  expect(await self.bench.report(run.id)).toMatchObject({ status: 'complete' });
+  const run = await self.harness.close(7, 'one');
+  expect(await self.harness.report(run.id)).toMatchObject({ status: 'complete' });
   expect(self.backend().world()).toEqual({});
   expect(self.calls.at(-1)).toMatch(/^stack export/);
 });

@@ -1,6 +1,6 @@
 import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { Previous } from '../../model/op/op.ts';
+import type { Previous } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 

@@ -1,6 +1,7 @@
 import type { Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { Op, Outputs } from '../../model/op/op.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Outputs } from '../../model/op/resource.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 

@@ -1,5 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
-import type { LiveResource } from '../../model/op/op.ts';
+import type { LiveResource } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 
 type Redacting = Pick<WorkerPorts, 'redactor'>;

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
+import { applyWork } from '../../../test/support/harness/tool-jobs.ts';
 import { memoryObjects } from '../../../test/support/ports/memory-objects.ts';
-import { stackKeys } from '../../../test/support/ports/stack-keys.ts';
-import { applyWork } from '../../../test/support/ports/tool-job-bench.ts';
+import { stackKeys } from '../../../test/support/ports/test-keys.ts';
 import type { ToolOutcome } from '../../model/iac/tool-work.ts';
 import { encryptionKey } from '../../secrets/keys.ts';
 import { openJobMailbox } from './job-mailbox.ts';
@@ -50,7 +50,7 @@ describe('the tool job mailbox (P9)', () => {
 
   test('admits one process per token, even after a lost response', async () => {
     const { bucket, job } = ends();
-    bucket.faults.loseAnswer((call) => call.op === 'put', 'done');
+    bucket.faults.loseResponse((call) => call.op === 'put', 'done');
     await expect(job('job-1')).rejects.toThrow();
     expect(await job('job-2')).toBeUndefined();
   });

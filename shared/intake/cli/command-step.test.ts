@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it, test } from 'vitest';
 import type { CommandRecord } from '../../../events/command-record.ts';
-import { commitOf, openWorkbench, planOf, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { commitOf, createHarness, type Harness, planOf, repository } from '../../../test/support/harness/harness.ts';
 import { knownRepository } from '../../store/repositories/known-repository.ts';
 import { commandIdOf, commandKey } from '../../table/keys.ts';
 
@@ -14,20 +14,20 @@ const policy = {
   environments: { production: { approvers: [{ github: 'ada', aws: ada }] } },
 };
 
-let bench: Workbench;
+let harness: Harness;
 beforeEach(() => {
-  bench = openWorkbench();
-  bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
-  bench.code.repository = { id: repository.id, defaultBranch: 'main' };
-  bench.code.tips.set('feat-7', commitOf('one'));
-  bench.code.tips.set('main', commitOf('main'));
-  bench.code.commit(commitOf('main'), 'lockkeeper.yaml', JSON.stringify(policy));
+  harness = createHarness();
+  harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+  harness.code.repository = { id: repository.id, defaultBranch: 'main' };
+  harness.code.tips.set('feat-7', commitOf('one'));
+  harness.code.tips.set('main', commitOf('main'));
+  harness.code.commit(commitOf('main'), 'lockkeeper.yaml', JSON.stringify(policy));
 });
 
 /** Stores and queues a CLI command with a new id. */
 async function record(change: Partial<CommandRecord> = {}): Promise<string> {
-  const world = bench.world();
-  const now = new Date(bench.clock.now()).toISOString();
+  const world = harness.world();
+  const now = new Date(harness.clock.now()).toISOString();
   const command: CommandRecord = {
     format: 1,
     kind: 'command',
@@ -47,16 +47,16 @@ async function record(change: Partial<CommandRecord> = {}): Promise<string> {
     ttl: 2_000_000_000,
     ...change,
   };
-  await bench.memory.table.write(commandKey(command.id), { put: { ...command } }, { is: 'absent' });
+  await harness.memory.table.write(commandKey(command.id), { put: { ...command } }, { is: 'absent' });
   await world.queues.control({ format: 1, run: command.id, group: command.repository.id });
   return command.id;
 }
 
-const readCommand = async (id: string) => (await bench.memory.table.get(commandKey(id))) as unknown as CommandRecord;
+const readCommand = async (id: string) => (await harness.memory.table.get(commandKey(id))) as unknown as CommandRecord;
 
 async function runCommand(change: Partial<CommandRecord> = {}): Promise<CommandRecord> {
   const id = await record(change);
-  await bench.quiet();
+  await harness.quiet();
   return readCommand(id);
 }
 
@@ -64,7 +64,7 @@ describe('a command sent to an installation', () => {
   it('creates a run with the repository id and the mapped user, and returns its id', async () => {
     const { run, status, since } = await runCommand();
     expect({ status, since }).toEqual({ status: 'done', since: undefined });
-    expect(await bench.run(String(run))).toMatchObject({
+    expect(await harness.run(String(run))).toMatchObject({
       repository,
       scope: 'branch-feat-7',
       environment: 'preview',
@@ -72,45 +72,45 @@ describe('a command sent to an installation', () => {
       triggeredBy: 'ada',
       outcome: 'complete',
     });
-    expect(bench.provider.names()).toEqual(['x=1']);
+    expect(harness.provider.names()).toEqual(['x=1']);
   });
 
   it('starts one run despite a duplicate message and a lost response (I10)', async () => {
     const id = await record();
-    await bench.world().queues.control({ format: 1, run: id, group: repository.id });
-    bench.memory.faults.loseAnswer((call) => call.op === 'write' && call.key.pk === `COMMAND#${id}`, 'done', 2);
-    await bench.quiet();
-    await bench.world().queues.control({ format: 1, run: id, group: repository.id });
-    await bench.quiet();
-    expect(bench.memory.items().filter((item) => item['item'] === 'run')).toHaveLength(1);
+    await harness.world().queues.control({ format: 1, run: id, group: repository.id });
+    harness.memory.faults.loseResponse((call) => call.op === 'write' && call.key.pk === `COMMAND#${id}`, 'done', 2);
+    await harness.quiet();
+    await harness.world().queues.control({ format: 1, run: id, group: repository.id });
+    await harness.quiet();
+    expect(harness.memory.items().filter((item) => item['item'] === 'run')).toHaveLength(1);
   });
 
   it('is found by the sweep when it was recorded and never queued', async () => {
     const id = await record();
-    bench.queues.take('control');
-    await bench.sweep();
+    harness.queues.take('control');
+    await harness.sweep();
     expect((await readCommand(id)).run).toBeDefined();
   });
 
   it('uses the name that policy gives the plan file', async () => {
-    bench.code.commit(commitOf('one'), 'billing/release.plan.yaml', JSON.stringify({ version: 1, changes: [] }));
+    harness.code.commit(commitOf('one'), 'billing/release.plan.yaml', JSON.stringify({ version: 1, changes: [] }));
     const { run } = await runCommand({ path: 'billing/release.plan.yaml' });
-    expect((await bench.run(String(run))).plan).toMatchObject({ name: 'billing', path: 'billing/release.plan.yaml' });
+    expect((await harness.run(String(run))).plan).toMatchObject({ name: 'billing', path: 'billing/release.plan.yaml' });
   });
 
   it('accepts an older commit on the branch and refuses one that is not on it [SEC-92]', async () => {
-    bench.code.tips.set('feat-7', commitOf('two'));
-    bench.code.history.push(commitOf('one'), commitOf('two'));
+    harness.code.tips.set('feat-7', commitOf('two'));
+    harness.code.history.push(commitOf('one'), commitOf('two'));
     expect((await runCommand()).problem).toBeUndefined();
     expect((await runCommand({ commit: commitOf('of a fork') })).problem).toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
-    bench.code.tips.delete('feat-7');
+    harness.code.tips.delete('feat-7');
     expect((await runCommand()).problem).toMatchObject({ code: 'COMMIT_NOT_PUSHED' });
   });
 
   it('can look up a repository by name after its next event', async () => {
-    expect(await knownRepository(bench.memory.table, 'Acme', 'Storefront')).toBeUndefined();
+    expect(await knownRepository(harness.memory.table, 'Acme', 'Storefront')).toBeUndefined();
     await runCommand();
-    expect(await knownRepository(bench.memory.table, 'Acme', 'Storefront')).toEqual(repository);
+    expect(await knownRepository(harness.memory.table, 'Acme', 'Storefront')).toEqual(repository);
   });
 });
 
@@ -126,48 +126,48 @@ describe('a refused command stores the reason and changes nothing', () => {
     const { problem, run } = await runCommand(change);
     expect(problem?.code).toBe(code);
     expect(run).toBeUndefined();
-    expect(bench.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
+    expect(harness.memory.items().filter((item) => item['item'] === 'run')).toEqual([]);
   });
 
   it('POLICY_INVALID: the default branch’s policy is invalid [SEC-94]', async () => {
-    bench.code.commit(commitOf('main'), 'lockkeeper.yaml', 'version: 2');
+    harness.code.commit(commitOf('main'), 'lockkeeper.yaml', 'version: 2');
     expect((await runCommand()).problem?.code).toBe('POLICY_INVALID');
   });
 });
 
 test('a plan does not require a mapped user', async () => {
   const { run } = await runCommand({ intent: 'plan', person: { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve' } });
-  expect(await bench.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
-  expect(bench.provider.names()).toEqual([]);
+  expect(await harness.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
+  expect(harness.provider.names()).toEqual([]);
 });
 
 describe('a drift read', () => {
-  beforeEach(() => bench.code.commit(commitOf('main'), 'release.plan.yaml', planOf([{ id: 'a', things: { x: '1' } }])));
+  beforeEach(() => harness.code.commit(commitOf('main'), 'release.plan.yaml', planOf([{ id: 'a', things: { x: '1' } }])));
   const eve = { principal: 'arn:aws:sts::111122223333:assumed-role/guests/eve', name: 'ada' };
 
   it('scans the default branch regardless of the checkout, and ignores a claimed user name (R2.3, I4)', async () => {
     const { run } = await runCommand({ intent: 'drift', branch: 'feat-7', commit: commitOf('one'), person: eve, only: 'a' });
-    const scan = await bench.run(String(run));
+    const scan = await harness.run(String(run));
     expect(scan).toMatchObject({ kind: 'drift', outcome: 'complete', scope: 'main', branch: 'main', commit: commitOf('main') });
     expect(scan.options.scan).toMatchObject({ by: 'person', lines: ['a'] });
     expect([scan.options.scan?.person, scan.triggeredBy]).toEqual([undefined, undefined]);
-    expect(bench.provider.names()).toEqual([]);
+    expect(harness.provider.names()).toEqual([]);
   });
 
   it('starts one scan despite duplicate messages (P6, I10)', async () => {
     const first = await runCommand({ intent: 'drift' });
     // Simulate a redelivery after the result write was lost.
-    await bench.memory.table.write(commandKey(first.id), { set: { status: 'recorded' }, remove: ['run'] }, { is: 'present' });
-    await bench.world().queues.control({ format: 1, run: first.id, group: first.repository.id });
-    await bench.quiet();
+    await harness.memory.table.write(commandKey(first.id), { set: { status: 'recorded' }, remove: ['run'] }, { is: 'present' });
+    await harness.world().queues.control({ format: 1, run: first.id, group: first.repository.id });
+    await harness.quiet();
     expect((await readCommand(first.id)).run).toBe(first.run);
-    expect(bench.memory.items().filter((item) => item['item'] === 'run')).toHaveLength(1);
+    expect(harness.memory.items().filter((item) => item['item'] === 'run')).toHaveLength(1);
     expect((await runCommand({ intent: 'drift' })).run).not.toBe(first.run);
   });
 
   it('reports an unlisted plan file or a missing default branch', async () => {
     expect((await runCommand({ intent: 'drift', path: 'other.plan.yaml' })).problem).toMatchObject({ code: 'PLAN_MISSING' });
-    bench.code.tips.delete('main');
+    harness.code.tips.delete('main');
     expect((await runCommand({ intent: 'drift' })).problem?.code).toBe('NOT_FOUND');
   });
 });
@@ -175,22 +175,22 @@ describe('a drift read', () => {
 describe('a command on a pull request', () => {
   it('does not change the comment or check when it only plans', async () => {
     const { run } = await runCommand({ intent: 'plan', pullRequest: 7 });
-    expect(await bench.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
-    expect([bench.code.comments.size, bench.code.checks.size]).toEqual([0, 0]);
+    expect(await harness.run(String(run))).toMatchObject({ kind: 'plan', outcome: 'complete' });
+    expect([harness.code.comments.size, harness.code.checks.size]).toEqual([0, 0]);
     await runCommand({ pullRequest: 7 });
-    expect([bench.code.comments.size, bench.code.checks.size]).toEqual([1, 1]);
+    expect([harness.code.comments.size, harness.code.checks.size]).toEqual([1, 1]);
   });
 
   it('applies the head commit in the pull request’s scope and branch', async () => {
     const { run } = await runCommand({ pullRequest: 7, branch: 'what the terminal believes' });
-    expect(await bench.run(String(run))).toMatchObject({ scope: 'pr-7', branch: 'feat-7', intent: 'follow', outcome: 'complete' });
+    expect(await harness.run(String(run))).toMatchObject({ scope: 'pr-7', branch: 'feat-7', intent: 'follow', outcome: 'complete' });
   });
 
   it('is refused when it comes from a fork, or is closed [SEC-93]', async () => {
     const pull = { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: true } };
-    bench.code.pulls.set(7, pull);
+    harness.code.pulls.set(7, pull);
     expect((await runCommand({ pullRequest: 7 })).problem?.code).toBe('POLICY_DENIED');
-    bench.code.pulls.set(7, { ...pull, open: false, head: { ...pull.head, fork: false } });
+    harness.code.pulls.set(7, { ...pull, open: false, head: { ...pull.head, fork: false } });
     expect((await runCommand({ pullRequest: 7 })).problem?.code).toBe('USAGE');
     expect((await runCommand({ pullRequest: 7, intent: 'destroy' })).run).toBeDefined();
   });
@@ -200,14 +200,14 @@ test('a retry creates a new run attributed to the caller', async () => {
   const first = await runCommand();
   const { run } = await runCommand({ intent: 'retry', again: String(first.run) });
   expect(run).not.toBe(first.run);
-  expect(await bench.run(String(run))).toMatchObject({ outcome: 'complete', triggeredBy: 'ada' });
+  expect(await harness.run(String(run))).toMatchObject({ outcome: 'complete', triggeredBy: 'ada' });
 });
 
 test('GitHub failures are retried, and a dead-lettered command gets a result', async () => {
   const id = await record();
-  bench.code.onAsk = () => {
+  harness.code.onAsk = () => {
     throw new Error('GitHub is unavailable');
   };
-  await bench.quiet();
+  await harness.quiet();
   expect(await readCommand(id)).toMatchObject({ status: 'died', problem: { code: 'INTERRUPTED' } });
 });

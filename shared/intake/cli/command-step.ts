@@ -1,5 +1,5 @@
 import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
@@ -127,7 +127,7 @@ async function authorizeRunRemoval(ports: Ports, policy: Policy, run: NewRun, by
 const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({ name: name ?? '', through: 'aws', principal });
 
 /** Records the line command before the run that uses it is created. */
-async function withLineCommand(ports: Ports, { id, person, receivedAt }: CommandRecord, run: NewRun, said: Said): Promise<NewRun> {
+async function withLineCommand(ports: Ports, { id, person, receivedAt }: CommandRecord, run: NewRun, said: LineCommandRequest): Promise<NewRun> {
   await recordLineCommand(ports, run, said, actorOf(person), id, receivedAt);
   return { ...run, options: optionsForLineCommand(run.options, said) };
 }

@@ -1,8 +1,8 @@
 /** Creates dashboard rows and requests directly, without an issue. */
 import { controlFormat } from '../../../events/control-message.ts';
-import { putPolicy } from '../../../test/support/ports/people.ts';
-import { stackKeys } from '../../../test/support/ports/stack-keys.ts';
-import { commitOf, planOf, planPath, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { putPolicy } from '../../../test/support/harness/approvals.ts';
+import { commitOf, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
+import { stackKeys } from '../../../test/support/ports/test-keys.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type LineEffects, storeEffects } from '../../model/approval/effects-document.ts';
 import { checkboxId } from '../../model/dashboard/checkbox.ts';
@@ -27,24 +27,24 @@ export const effectOn = (name: string, after: string, before?: string): Effect =
   waitsFor: [],
 });
 
-const writerOf = (bench: Workbench) => ({ table: bench.memory.table, ids: bench.world().ids });
+const writerOf = (harness: Harness) => ({ table: harness.memory.table, ids: harness.world().ids });
 
 /** Moves the default branch to a commit without sending a webhook. */
-export function onMain(bench: Workbench, commit: string, changes: readonly object[], policy: object = { events: { push: ['preview'] } }): void {
-  putPolicy(bench, JSON.stringify({ version: 1, ...policy }));
-  bench.code.commit(commitOf(commit), planPath, planOf(changes));
-  bench.code.commit(commitOf(commit), policyPath, JSON.stringify({ version: 1, ...policy }));
-  bench.code.tips.set('main', commitOf(commit));
-  bench.code.people.set('kim', 'write').set('robin', 'write').set('sam', 'read');
+export function onMain(harness: Harness, commit: string, changes: readonly object[], policy: object = { events: { push: ['preview'] } }): void {
+  putPolicy(harness, JSON.stringify({ version: 1, ...policy }));
+  harness.code.commit(commitOf(commit), planPath, planOf(changes));
+  harness.code.commit(commitOf(commit), policyPath, JSON.stringify({ version: 1, ...policy }));
+  harness.code.tips.set('main', commitOf(commit));
+  harness.code.people.set('kim', 'write').set('robin', 'write').set('sam', 'read');
 }
 
 /** Applies the default branch's plan in its scope, as a push would. */
-export async function released(bench: Workbench, commit: string, environment = 'preview'): Promise<void> {
-  await bench.command({ intent: 'follow', commit, environment, scope: 'main', branch: 'main' });
-  await bench.quiet();
+export async function released(harness: Harness, commit: string, environment = 'preview'): Promise<void> {
+  await harness.command({ intent: 'follow', commit, environment, scope: 'main', branch: 'main' });
+  await harness.quiet();
 }
 
-export interface ShownBox {
+export interface ShownCheckbox {
   readonly box: RowCheckboxKind;
   readonly digest: string;
   readonly run: string;
@@ -53,42 +53,42 @@ export interface ShownBox {
 
 /** Stores a row and returns its checkbox markers. */
 export async function showRow(
-  bench: Workbench,
+  harness: Harness,
   shown: { readonly pending?: LineEffects; readonly drift?: LineEffects },
   environment = 'preview',
-): Promise<Readonly<Record<RowCheckboxKind, ShownBox>>> {
-  const source = { run: `scan ${bench.clock.now()}`, commit: commitOf('seen'), asOf: { fence: 1, at: new Date(bench.clock.now()).toISOString() } };
-  const { objects } = bench.bucket;
+): Promise<Readonly<Record<RowCheckboxKind, ShownCheckbox>>> {
+  const source = { run: `scan ${harness.clock.now()}`, commit: commitOf('seen'), asOf: { fence: 1, at: new Date(harness.clock.now()).toISOString() } };
+  const { objects } = harness.bucket;
   const pending = shown.pending && { ...source, digest: await storeEffects(objects, shown.pending), counts: {}, changes: [] };
   const drift = shown.drift && { ...source, digest: await storeEffects(objects, shown.drift), counts: {}, resources: [] };
   const row = { format: 1, repository: repository.id, plan: 'main', environment, ...(pending && { pending }), ...(drift && { drift }), seen: source };
-  await write(writerOf(bench), rowKey(repository.id, 'main', environment), (version) => ({ put: { ...row, version } }), always);
-  await write(writerOf(bench), issueKey(repository.id), { put: { format: 1, repository, number: 1 } }, always);
-  const boxOf = (box: RowCheckboxKind, digest = ''): ShownBox => ({ box, digest, run: source.run, environment });
+  await write(writerOf(harness), rowKey(repository.id, 'main', environment), (version) => ({ put: { ...row, version } }), always);
+  await write(writerOf(harness), issueKey(repository.id), { put: { format: 1, repository, number: 1 } }, always);
+  const boxOf = (box: RowCheckboxKind, digest = ''): ShownCheckbox => ({ box, digest, run: source.run, environment });
   return { apply: boxOf('apply', pending?.digest), repair: boxOf('repair', drift?.digest) };
 }
 
 /** Records and queues a dashboard request. Returns its sort key. */
-export async function ticks(
-  bench: Workbench,
-  shown: ShownBox,
+export async function submitRequest(
+  harness: Harness,
+  shown: ShownCheckbox,
   by: { readonly login: string; readonly type?: string } = { login: 'kim' },
   more: Partial<DashboardRequest> = {},
 ): Promise<string> {
   const marker = { box: shown.box, plan: 'main', environment: shown.environment, digest: shown.digest, run: shown.run, no: 0, ...more };
   const key = dashboardRequestKey(repository.id, checkboxId(marker));
-  const at = new Date(bench.clock.now()).toISOString();
+  const at = new Date(harness.clock.now()).toISOString();
   const put = { format: 1, repository: repository.id, by: { type: 'User', ...by }, at, state: 'asked', ...marker };
-  await write(writerOf(bench), key, (version) => ({ put: { ...put, version } }), always);
-  await queueRequest(bench, key.sk);
+  await write(writerOf(harness), key, (version) => ({ put: { ...put, version } }), always);
+  await queueRequest(harness, key.sk);
   return key.sk;
 }
 
-export const queueRequest = (bench: Workbench, sk: string): Promise<void> =>
-  bench.queues.queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: repository.id });
+export const queueRequest = (harness: Harness, sk: string): Promise<void> =>
+  harness.queues.queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: sk, group: repository.id });
 
-export async function readRequest(bench: Workbench, sk: string): Promise<DashboardRequest> {
-  const item = await bench.memory.table.get({ pk: dashboardPartition(repository.id), sk });
+export async function readRequest(harness: Harness, sk: string): Promise<DashboardRequest> {
+  const item = await harness.memory.table.get({ pk: dashboardPartition(repository.id), sk });
   if (!item) throw new Error(`there is no tick ${sk}`);
   return parseDashboardRequest(item);
 }

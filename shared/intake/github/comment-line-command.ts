@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseLineCommand } from '../../../events/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -20,7 +20,12 @@ import { authorizeComment, newestPerScope } from './rerun.ts';
  * plan and environment of the head commit that has the line. `confirm <line>` resumes the waiting run instead, and also works on closed pull
  * requests. A refusal gets a reply.
  */
-export async function handleLineComment(ports: Ports, event: InboundEventOf<'issue_comment'>, command: Said, repository: Repository): Promise<void> {
+export async function handleLineComment(
+  ports: Ports,
+  event: InboundEventOf<'issue_comment'>,
+  command: LineCommandRequest,
+  repository: Repository,
+): Promise<void> {
   const verified = await authorizeComment(ports, event, repository, (body) => isDeepStrictEqual(parseLineCommand(body), command), command.verb === 'confirm');
   if ('ignored' in verified) return ports.log.info(`ignored a line command comment: ${verified.ignored}`, { intake: event.id });
   const refusals: { readonly run: Run; readonly problem: Problem }[] = [];
@@ -46,7 +51,7 @@ export async function handleLineComment(ports: Ports, event: InboundEventOf<'iss
 }
 
 /** Returns the reason if the command is refused. Rethrows transient errors so that the event is retried. */
-async function applyToScope(ports: Ports, event: InboundEventOf<'issue_comment'>, command: Said, run: Run): Promise<Problem | undefined> {
+async function applyToScope(ports: Ports, event: InboundEventOf<'issue_comment'>, command: LineCommandRequest, run: Run): Promise<Problem | undefined> {
   const { sender, receivedAt } = event;
   const start = `${event.id}#${run.scope}`;
   try {

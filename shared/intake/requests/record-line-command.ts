@@ -1,4 +1,4 @@
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
 import { loadPlan, type PlanLocation } from '../../lifecycle/prepare/load-plan.ts';
 import type { RunOptions } from '../../model/run/run.ts';
@@ -18,7 +18,7 @@ import { runIdOf } from '../../store/runs/create-run.ts';
  * @throws LockkeeperError USAGE for an unknown line or invalid acceptance, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a plan file or code host
  * error.
  */
-export async function recordLineCommand(ports: Ports, run: PlanLocation, command: Said, by: Actor, start: string, at: string): Promise<void> {
+export async function recordLineCommand(ports: Ports, run: PlanLocation, command: LineCommandRequest, by: Actor, start: string, at: string): Promise<void> {
   const override = overrideForLineCommand(command, by, at);
   const { lines, policy } = await loadPlan(ports, run);
   assertLineExists(
@@ -40,7 +40,7 @@ export async function recordLineCommand(ports: Ports, run: PlanLocation, command
   ports.log.info('override recorded', { scope, line: command.line, kind: override.kind, through: by.through });
 }
 
-export function optionsForLineCommand(options: RunOptions, { verb, line }: Said): RunOptions {
+export function optionsForLineCommand(options: RunOptions, { verb, line }: LineCommandRequest): RunOptions {
   if (verb === 'reconcile' || verb === 'recreate') return { ...options, [verb]: [line] };
   if (verb === 'accept') return { ...options, accept: line };
   return verb === 'adopt' ? { ...options, adopt: line } : options;

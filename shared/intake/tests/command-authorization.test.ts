@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { CommandRecord } from '../../../events/command-record.ts';
-import type { Said } from '../../../events/line-command.ts';
-import { answer, principalOf, throughAws } from '../../../test/support/ports/people.ts';
-import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
+import { answer, principalOf, throughAws } from '../../../test/support/harness/approvals.ts';
+import { commitOf, createHarness, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { commandIdOf, commandKey } from '../../table/keys.ts';
 
 const stranger = 'arn:aws:iam::123456789012:user/nobody';
@@ -12,25 +12,25 @@ const lines = (prefix: string) => [
 ];
 
 /** An installation with resources in production and a preview. kim and ada approve production. bob approves staging and has write access. */
-async function setUp(): Promise<Workbench> {
-  const bench = openWorkbench('deployed');
+async function setUp(): Promise<Harness> {
+  const harness = createHarness('deployed');
   const listed = (...logins: string[]) => logins.map((github) => ({ github, aws: principalOf(github) }));
   const policy = { version: 1, environments: { production: { approvers: listed('kim', 'ada') }, staging: { approvers: listed('bob') } } };
-  bench.code.repository = { id: repository.id, defaultBranch: 'main' };
-  bench.code.commit(commitOf('tip'), 'lockkeeper.yaml', JSON.stringify(policy));
-  for (const login of ['kim', 'ada', 'bob']) bench.code.people.set(login, 'write');
-  bench.code.commit(commitOf('tip'), planPath, planOf(lines('live')));
-  bench.code.tips.set('main', commitOf('tip'));
-  bench.code.tips.set('feat-7', commitOf('feat'));
-  expect((await bench.release(7, 'feat', lines('feat'))).outcome).toBe('complete');
-  const id = await bench.command({ commit: 'tip', environment: 'production', scope: 'main', branch: 'main' });
-  await bench.quiet();
-  expect((await answer(bench, await bench.run(id), 'approve', throughAws('kim'))).outcome).toBe('complete');
-  bench.clock.advance(1000);
-  return bench;
+  harness.code.repository = { id: repository.id, defaultBranch: 'main' };
+  harness.code.commit(commitOf('tip'), 'lockkeeper.yaml', JSON.stringify(policy));
+  for (const login of ['kim', 'ada', 'bob']) harness.code.people.set(login, 'write');
+  harness.code.commit(commitOf('tip'), planPath, planOf(lines('live')));
+  harness.code.tips.set('main', commitOf('tip'));
+  harness.code.tips.set('feat-7', commitOf('feat'));
+  expect((await harness.release(7, 'feat', lines('feat'))).outcome).toBe('complete');
+  const id = await harness.command({ commit: 'tip', environment: 'production', scope: 'main', branch: 'main' });
+  await harness.quiet();
+  expect((await answer(harness, await harness.run(id), 'approve', throughAws('kim'))).outcome).toBe('complete');
+  harness.clock.advance(1000);
+  return harness;
 }
 
-const lineCommand = (verb: Said['verb']) => ({
+const lineCommand = (verb: LineCommandRequest['verb']) => ({
   intent: 'apply' as const,
   format: 2 as const,
   said: { verb, line: 'a', ...(verb === 'accept' ? { until: '7d', reason: 'the vendor asked' } : {}) },
@@ -46,9 +46,9 @@ const commands = {
   prune: { intent: 'prune' as const, format: 2 as const, confirmed: true as const },
 };
 
-async function runCommand(bench: Workbench, change: Partial<CommandRecord>, login: string, environment: string): Promise<CommandRecord> {
-  const world = bench.world();
-  const now = new Date(bench.clock.now()).toISOString();
+async function runCommand(harness: Harness, change: Partial<CommandRecord>, login: string, environment: string): Promise<CommandRecord> {
+  const world = harness.world();
+  const now = new Date(harness.clock.now()).toISOString();
   const person = login === 'nobody' ? { principal: stranger } : { principal: principalOf(login), name: login };
   const where = environment === 'production' ? { environment, branch: 'main' } : { environment, branch: 'feat-7', pullRequest: 7 };
   const command: CommandRecord = {
@@ -69,21 +69,21 @@ async function runCommand(bench: Workbench, change: Partial<CommandRecord>, logi
     ...where,
     ...change,
   };
-  await bench.memory.table.write(commandKey(command.id), { put: { ...command } }, { is: 'absent' });
+  await harness.memory.table.write(commandKey(command.id), { put: { ...command } }, { is: 'absent' });
   await world.queues.control({ format: 1, run: command.id, group: command.repository.id });
-  await bench.quiet();
-  return (await bench.memory.table.get(commandKey(command.id))) as unknown as CommandRecord;
+  await harness.quiet();
+  return (await harness.memory.table.get(commandKey(command.id))) as unknown as CommandRecord;
 }
 
 describe('cancel and undo use the same authorization (I7)', () => {
-  const undone = async (bench: Workbench, login: string) => {
-    const run = bench.memory.items().find((item) => item['environment'] === 'production' && item.sk === 'META');
-    return runCommand(bench, { intent: 'undo', format: 2, again: String(run?.['id']) }, login, 'production');
+  const undone = async (harness: Harness, login: string) => {
+    const run = harness.memory.items().find((item) => item['environment'] === 'production' && item.sk === 'META');
+    return runCommand(harness, { intent: 'undo', format: 2, again: String(run?.['id']) }, login, 'production');
   };
-  const cancelled = async (bench: Workbench, login: string) => {
-    const id = await bench.command({ commit: 'tip', environment: 'production', scope: 'main', branch: 'main', intent: 'destroy', options: { busy: 'wait' } });
-    await bench.quiet();
-    return runCommand(bench, { intent: 'cancel', format: 2, again: id }, login, 'production');
+  const cancelled = async (harness: Harness, login: string) => {
+    const id = await harness.command({ commit: 'tip', environment: 'production', scope: 'main', branch: 'main', intent: 'destroy', options: { busy: 'wait' } });
+    await harness.quiet();
+    return runCommand(harness, { intent: 'cancel', format: 2, again: id }, login, 'production');
   };
 
   test.each([
@@ -94,11 +94,11 @@ describe('cancel and undo use the same authorization (I7)', () => {
     ['cancel', cancelled, 'bob', 'NOT_AN_APPROVER'],
     ['cancel', cancelled, 'nobody', 'APPROVER_NOT_A_PERSON'],
   ] as const)('%s in production, by %s', async (_name, command, login, code) => {
-    const bench = await setUp();
-    const before = bench.provider.writes.length;
-    const { problem } = await command(bench, login);
+    const harness = await setUp();
+    const before = harness.provider.writes.length;
+    const { problem } = await command(harness, login);
     expect(problem?.code).toBe(code);
-    expect(bench.provider.writes.length).toBe(before);
+    expect(harness.provider.writes.length).toBe(before);
   });
 });
 
@@ -111,17 +111,17 @@ describe.each(Object.entries(commands))('%s is authorized with current permissio
     ['preview', 'bob', undefined],
     ['preview', 'nobody', 'APPROVER_NOT_A_PERSON'],
   ])('in %s, by %s: %s', async (environment, login, code) => {
-    const bench = await setUp();
+    const harness = await setUp();
     // An orphan, so that there is something to prune.
-    for (const item of bench.memory.items().filter(({ sk }) => sk === 'LEDGER#left')) {
+    for (const item of harness.memory.items().filter(({ sk }) => sk === 'LEDGER#left')) {
       const entries = (item['entries'] as object[]).map((entry) => ({ ...entry, orphan: true }));
-      await bench.memory.table.write({ pk: item.pk, sk: item.sk }, { set: { entries } }, { is: 'always' });
+      await harness.memory.table.write({ pk: item.pk, sk: item.sk }, { set: { entries } }, { is: 'always' });
     }
-    const before = bench.provider.writes.length;
-    const { run, problem } = await runCommand(bench, change, login, environment);
+    const before = harness.provider.writes.length;
+    const { run, problem } = await runCommand(harness, change, login, environment);
     expect(problem?.code).toBe(code);
     if (code !== undefined) expect(run).toBeUndefined();
     // A protected environment still requires approval, regardless of who gave the command.
-    if (environment === 'production') expect(bench.provider.writes.length).toBe(before);
+    if (environment === 'production') expect(harness.provider.writes.length).toBe(before);
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { disagreements } from '../../../test/support/ports/agreement.ts';
-import { commitOf, mona, openWorkbench, planOf, planPath, repository, scopeOf, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { commitOf, createHarness, type Harness, mona, planOf, planPath, repository, scopeOf } from '../../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import type { Run } from '../../model/run/run.ts';
 import { readHead } from '../../store/ledger/head.ts';
 
@@ -26,27 +26,27 @@ const actions: fc.Arbitrary<Action> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ does: fc.constant('deliver' as const), picks: fc.array(fc.nat(99), { maxLength: 12 }) }) },
 );
 
-const runsOf = (bench: Workbench): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 /** Changes the pull request and queues its event without processing it. */
-async function perform(bench: Workbench, action: Action, head: { commit: Commit; open: boolean }): Promise<void> {
-  if (action.does === 'deliver') return deliver(bench, action.picks);
+async function perform(harness: Harness, action: Action, head: { commit: Commit; open: boolean }): Promise<void> {
+  if (action.does === 'deliver') return deliver(harness, action.picks);
   const was = { ...head };
   if (action.does === 'head') head.commit = action.commit;
   else head.open = action.does === 'reopen';
-  bench.code.pulls.set(7, { number: 7, open: head.open, head: { sha: commitOf(head.commit), branch: 'feat-7', fork: false } });
-  if (action.does === 'head' && head.open) await bench.event('synchronize', 7, head.commit);
-  if (action.does !== 'head' && was.open !== head.open) await bench.event(head.open ? 'reopened' : 'closed', 7, head.commit);
+  harness.code.pulls.set(7, { number: 7, open: head.open, head: { sha: commitOf(head.commit), branch: 'feat-7', fork: false } });
+  if (action.does === 'head' && head.open) await harness.event('synchronize', 7, head.commit);
+  if (action.does !== 'head' && was.open !== head.open) await harness.event(head.open ? 'reopened' : 'closed', 7, head.commit);
 }
 
 /** Delivers messages in the chosen order and duplicates every fourth. */
-async function deliver(bench: Workbench, picks: readonly number[]): Promise<void> {
+async function deliver(harness: Harness, picks: readonly number[]): Promise<void> {
   for (const [count, pick] of picks.entries()) {
-    const ready = bench.queues.waiting().filter((one) => one.at <= bench.clock.now()).length;
-    const message = ready === 0 ? undefined : bench.queues.takeAt(pick % ready);
+    const ready = harness.queues.waiting().filter((one) => one.at <= harness.clock.now()).length;
+    const message = ready === 0 ? undefined : harness.queues.takeAt(pick % ready);
     if (!message) return;
-    if (count % 4 === 3) bench.queues.deliver({ ...message });
-    await bench.deliver(message);
+    if (count % 4 === 3) harness.queues.deliver({ ...message });
+    await harness.deliver(message);
   }
 }
 
@@ -59,19 +59,19 @@ describe('pull request events in any order', () => {
     const happening = fc.array(actions, { minLength: 1, maxLength: 10 });
     await fc.assert(
       fc.asyncProperty(happening, fc.array(fc.nat(99), { minLength: 20, maxLength: 20 }), async (story, order) => {
-        const bench = openWorkbench();
-        for (const [commit, plan] of Object.entries(plans)) if (plan) bench.code.commit(commitOf(commit), planPath, planOf(plan));
+        const harness = createHarness();
+        for (const [commit, plan] of Object.entries(plans)) if (plan) harness.code.commit(commitOf(commit), planPath, planOf(plan));
         const head: { commit: Commit; open: boolean } = { commit: 'one', open: true };
-        bench.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: false } });
-        await bench.event('opened', 7, 'one');
-        for (const action of story) await perform(bench, action, head);
+        harness.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: false } });
+        await harness.event('opened', 7, 'one');
+        for (const action of story) await perform(harness, action, head);
         let at = 0;
-        await bench.quiet((ready) => (order[at++ % order.length] as number) % ready);
+        await harness.quiet((ready) => (order[at++ % order.length] as number) % ready);
 
-        expect(disagreements(bench)).toEqual([]);
-        if (!head.open) expect(bench.provider.names()).toEqual([]);
+        expect(consistencyViolations(harness)).toEqual([]);
+        if (!head.open) expect(harness.provider.names()).toEqual([]);
         // Orphans remain until pruned, so extra resources are allowed.
-        else if (plans[head.commit]) expect(bench.provider.names()).toEqual(expect.arrayContaining(expectedResources(head.commit)));
+        else if (plans[head.commit]) expect(harness.provider.names()).toEqual(expect.arrayContaining(expectedResources(head.commit)));
       }),
       { numRuns: 150 },
     );
@@ -80,24 +80,24 @@ describe('pull request events in any order', () => {
 
 describe('a renamed repository', () => {
   test('keeps its scope and resources when an event uses the old name', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', plans['one'] ?? []);
-    bench.code.repository = { name: 'shop' };
-    const again = await bench.release(7, 'two', plans['two'] ?? []);
+    const harness = createHarness();
+    await harness.release(7, 'one', plans['one'] ?? []);
+    harness.code.repository = { name: 'shop' };
+    const again = await harness.release(7, 'two', plans['two'] ?? []);
     expect(again).toMatchObject({ outcome: 'complete', repository: { id: repository.id, name: 'shop' } });
-    expect(bench.provider.names()).toEqual(['x=2', 'y=2']);
-    expect((await readHead(bench.memory.table, scopeOf(7)))?.history).toHaveLength(2);
-    expect((await bench.close(7, 'two')).outcome).toBe('complete');
-    expect(bench.provider.names()).toEqual([]);
+    expect(harness.provider.names()).toEqual(['x=2', 'y=2']);
+    expect((await readHead(harness.memory.table, scopeOf(7)))?.history).toHaveLength(2);
+    expect((await harness.close(7, 'two')).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual([]);
   });
 
   test('starts nothing if another repository now has the old name', async () => {
-    const bench = openWorkbench();
-    bench.pull(7, 'one', plans['one'] ?? []);
-    bench.code.repository = { id: '9999' };
-    await bench.event('opened', 7, 'one');
-    await bench.quiet();
-    expect(runsOf(bench)).toEqual([]);
+    const harness = createHarness();
+    harness.pull(7, 'one', plans['one'] ?? []);
+    harness.code.repository = { id: '9999' };
+    await harness.event('opened', 7, 'one');
+    await harness.quiet();
+    expect(runsOf(harness)).toEqual([]);
   });
 });
 
@@ -109,31 +109,31 @@ plans:
 `;
 
   /** A pull request with both plans. `sendEvents` chooses the event order. */
-  async function both(sendEvents: (bench: Workbench) => Promise<unknown>): Promise<Workbench> {
-    const bench = openWorkbench();
-    bench.code.tips.set('main', commitOf('tip'));
-    bench.code.commit(commitOf('tip'), 'lockkeeper.yaml', policy);
-    bench.code.commit(commitOf('one'), 'site.yaml', planOf([{ id: 'a', things: { site: '1' } }]));
-    bench.code.commit(commitOf('one'), 'docs.yaml', planOf([{ id: 'a', things: { docs: '1' } }]));
-    bench.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: false } });
-    await sendEvents(bench);
-    await bench.quiet();
-    return bench;
+  async function both(sendEvents: (harness: Harness) => Promise<unknown>): Promise<Harness> {
+    const harness = createHarness();
+    harness.code.tips.set('main', commitOf('tip'));
+    harness.code.commit(commitOf('tip'), 'lockkeeper.yaml', policy);
+    harness.code.commit(commitOf('one'), 'site.yaml', planOf([{ id: 'a', things: { site: '1' } }]));
+    harness.code.commit(commitOf('one'), 'docs.yaml', planOf([{ id: 'a', things: { docs: '1' } }]));
+    harness.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('one'), branch: 'feat-7', fork: false } });
+    await sendEvents(harness);
+    await harness.quiet();
+    return harness;
   }
-  const set = (bench: Workbench, open: boolean) => {
-    const pull = bench.code.pulls.get(7);
-    if (pull) bench.code.pulls.set(7, { ...pull, open });
+  const set = (harness: Harness, open: boolean) => {
+    const pull = harness.code.pulls.get(7);
+    if (pull) harness.code.pulls.set(7, { ...pull, open });
   };
 
   test('are each removed when the pull request closes', async () => {
-    const bench = await both((one) => one.event('opened', 7, 'one'));
-    expect(bench.provider.names()).toEqual(['docs=1', 'site=1']);
-    set(bench, false);
-    await bench.event('closed', 7, 'one');
-    await bench.quiet();
-    expect(bench.provider.names()).toEqual([]);
+    const harness = await both((one) => one.event('opened', 7, 'one'));
+    expect(harness.provider.names()).toEqual(['docs=1', 'site=1']);
+    set(harness, false);
+    await harness.event('closed', 7, 'one');
+    await harness.quiet();
+    expect(harness.provider.names()).toEqual([]);
     expect(
-      runsOf(bench)
+      runsOf(harness)
         .filter(({ kind }) => kind === 'destroy')
         .map(({ plan }) => [plan.name, plan.path])
         .sort(),
@@ -144,38 +144,38 @@ plans:
   });
 
   test('are kept when a close event arrives after the later reopen event', async () => {
-    const bench = await both((one) => one.event('opened', 7, 'one'));
-    await bench.event('reopened', 7, 'one');
-    await bench.event('closed', 7, 'one');
-    await bench.quiet();
-    expect(bench.provider.names()).toEqual(['docs=1', 'site=1']);
-    expect(runsOf(bench).filter(({ kind }) => kind === 'destroy')).toEqual([]);
+    const harness = await both((one) => one.event('opened', 7, 'one'));
+    await harness.event('reopened', 7, 'one');
+    await harness.event('closed', 7, 'one');
+    await harness.quiet();
+    expect(harness.provider.names()).toEqual(['docs=1', 'site=1']);
+    expect(runsOf(harness).filter(({ kind }) => kind === 'destroy')).toEqual([]);
   });
 
   test('are never applied when the close event arrives before the open event', async () => {
-    const bench = await both(async (one) => {
+    const harness = await both(async (one) => {
       set(one, false);
       await one.event('closed', 7, 'one');
       await one.event('opened', 7, 'one');
     });
-    expect(bench.provider.writes).toEqual([]);
-    expect(disagreements(bench)).toEqual([]);
+    expect(harness.provider.writes).toEqual([]);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('are independent: a deleted plan is reported as still managed and the other is applied', async () => {
-    const bench = await both((one) => one.event('opened', 7, 'one'));
-    bench.code.commit(commitOf('two'), 'site.yaml', planOf([{ id: 'a', things: { site: '2' } }]));
-    bench.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('two'), branch: 'feat-7', fork: false } });
-    await bench.happens({
+    const harness = await both((one) => one.event('opened', 7, 'one'));
+    harness.code.commit(commitOf('two'), 'site.yaml', planOf([{ id: 'a', things: { site: '2' } }]));
+    harness.code.pulls.set(7, { number: 7, open: true, head: { sha: commitOf('two'), branch: 'feat-7', fork: false } });
+    await harness.happens({
       format: 1,
       event: 'pull_request',
       action: 'synchronize',
       ...mona,
       pullRequest: { number: 7, headSha: commitOf('two'), headBranch: 'feat-7', fork: false },
     });
-    await bench.quiet();
-    expect(bench.provider.names()).toEqual(['docs=1', 'site=2']);
-    expect(bench.code.checks.get(`${commitOf('two')} lockkeeper / docs / preview`)).toMatchObject({ title: 'No plan file; 1 resource still managed' });
-    expect(bench.code.checks.get(`${commitOf('two')} lockkeeper / site / preview`)).toMatchObject({ conclusion: 'success' });
+    await harness.quiet();
+    expect(harness.provider.names()).toEqual(['docs=1', 'site=2']);
+    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / docs / preview`)).toMatchObject({ title: 'No plan file; 1 resource still managed' });
+    expect(harness.code.checks.get(`${commitOf('two')} lockkeeper / site / preview`)).toMatchObject({ conclusion: 'success' });
   });
 });

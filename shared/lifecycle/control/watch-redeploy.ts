@@ -5,7 +5,7 @@
 
 import { dueIn, writtenIn } from '../../engine/redeploy/due.ts';
 import { LockkeeperError } from '../../errors/error.ts';
-import type { RedeployStatus } from '../../model/op/op.ts';
+import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';

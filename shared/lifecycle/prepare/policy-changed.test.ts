@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { putPolicy } from '../../../test/support/ports/people.ts';
-import { commitOf, openWorkbench, repository } from '../../../test/support/ports/workbench.ts';
+import { putPolicy } from '../../../test/support/harness/approvals.ts';
+import { commitOf, createHarness, repository } from '../../../test/support/harness/harness.ts';
 import { policyPath } from '../../policy/policy-file.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
 
@@ -8,8 +8,8 @@ const one = commitOf('one');
 const release = { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'preview', scope: 'pr-7', commit: one, branch: 'feat' } as const;
 const onPull = { ...release, pullRequest: 7 };
 
-function bench({ standing, proposed, parted }: { readonly standing?: string; readonly proposed?: string; readonly parted?: string }) {
-  const { code } = openWorkbench();
+function harness({ standing, proposed, parted }: { readonly standing?: string; readonly proposed?: string; readonly parted?: string }) {
+  const { code } = createHarness();
   if (standing === undefined) code.tips.set('main', commitOf('empty'));
   else putPolicy({ code } as never, standing);
   if (proposed !== undefined) code.commit(one, policyPath, proposed);
@@ -18,8 +18,8 @@ function bench({ standing, proposed, parted }: { readonly standing?: string; rea
   return { codeHost: code.host };
 }
 
-const said = async (files: Parameters<typeof bench>[0], run: Parameters<typeof policyChangeWarnings>[1] = onPull) =>
-  (await policyChangeWarnings(bench(files), run)).map(({ code, message }) => `${code} ${message}`);
+const said = async (files: Parameters<typeof harness>[0], run: Parameters<typeof policyChangeWarnings>[1] = onPull) =>
+  (await policyChangeWarnings(harness(files), run)).map(({ code, message }) => `${code} ${message}`);
 
 describe('the policy warning', () => {
   test('is absent if the pull request does not change the policy', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { putPolicy } from '../../../test/support/harness/approvals.ts';
+import { createStackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
-import { putPolicy } from '../../../test/support/ports/people.ts';
-import { openStackBench, stackLine, stacksPolicy } from '../../../test/support/ports/stack-bench.ts';
 import { readPolicy } from '../../policy/read.ts';
 
 const role = 'arn:aws:iam::111122223333:role/lockkeeper-stack-write';
@@ -17,11 +17,11 @@ test.each([
   const { problems, warnings } = readPolicy(stacksPolicy(stacks), 'lockkeeper.yaml');
   expect([problems, warnings.some(({ message }) => message.includes('50 minutes'))]).toEqual([[], warns]);
 
-  const self = openStackBench({ roles });
-  putPolicy(self.bench, stacksPolicy(stacks));
+  const self = createStackHarness({ roles });
+  putPolicy(self.harness, stacksPolicy(stacks));
   self.instead = () => ({ format: 1, words: '', ...toolFailed('timed-out') });
-  const run = await self.bench.release(7, 'one', [stackLine('net', { a: '1' })]);
+  const run = await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
 
-  expect(self.bench.runner.began[0]?.work.timeoutMs).toBe(minutes * 60_000);
-  expect((await self.bench.report(run.id)).lines[0]?.problem?.message).toContain(minutes === 50 ? 'credentials expire' : 'Raise `stacks.time_limit`');
+  expect(self.harness.runner.began[0]?.work.timeoutMs).toBe(minutes * 60_000);
+  expect((await self.harness.report(run.id)).lines[0]?.problem?.message).toContain(minutes === 50 ? 'credentials expire' : 'Raise `stacks.time_limit`');
 });

@@ -2,7 +2,8 @@ import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { ProviderBlock } from '../config/plan.ts';
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
 import type { StackRoot, StateVersion, Tool } from '../iac/tool-work.ts';
-import type { Recall, StoredRequest } from '../op/op.ts';
+import type { StoredRequest } from '../op/kinds.ts';
+import type { Recall } from '../op/resource.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
-import type { Recall } from '../op/op.ts';
+import type { Recall } from '../op/resource.ts';
 import type { Entry } from './entry.ts';
 
 /** The fields of an entry that describe its value. A restore puts them back with the value. */

@@ -1,5 +1,6 @@
 import type { ProviderBlock, ReleaseContext } from '../config/plan.ts';
-import type { Op, OpCall } from './op.ts';
+import type { OpCall } from './call.ts';
+import type { Op } from './op.ts';
 
 /** Called before every request that may write. Throws if the request could outlast the job's deadline (P1.2). */
 export interface WriteGuard {

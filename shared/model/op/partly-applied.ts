@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import type { LiveResource } from './op.ts';
+import type { LiveResource } from './resource.ts';
 
 /**
  * A provider became busy after some writes of a line. The engine records them before it requeues the job: the next attempt could not

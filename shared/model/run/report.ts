@@ -4,7 +4,7 @@ import type { Freeze } from '../approval/freeze.ts';
 import type { ApprovalChannel } from '../config/policy.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
 import type { DriftItem } from '../ledger/drift.ts';
-import type { ShownChange } from '../op/op.ts';
+import type { ShownChange } from '../op/resource.ts';
 import type { Side } from '../op/value.ts';
 import type { RunKind } from './run-kind.ts';
 

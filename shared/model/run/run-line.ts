@@ -8,7 +8,7 @@ import type { Params, ProviderBlock, Scalar } from '../config/plan.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../iac/tool-work.ts';
 import type { DriftItem } from '../ledger/drift.ts';
-import type { ShownChange } from '../op/op.ts';
+import type { ShownChange } from '../op/resource.ts';
 import type { LinePhase } from '../phase/phase.ts';
 import type { IgnoreRule } from '../scan/ignored.ts';
 import type { ScannedLine } from '../scan/scanned-line.ts';

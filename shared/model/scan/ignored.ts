@@ -1,6 +1,6 @@
 import { parseAttributePath } from '../../drift/readers/parsing/paths.ts';
 import type { DriftPolicy } from '../config/policy.ts';
-import type { ResourceChange } from '../op/op.ts';
+import type { ResourceChange } from '../op/resource.ts';
 import type { ScannedResource } from './scanned-line.ts';
 
 /** A `drift.ignore` rule already matched to a line. */

@@ -1,4 +1,4 @@
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { code, prose } from '../text/escape.ts';
@@ -30,7 +30,7 @@ export function renderRefusedCommand(eventId: string, refused: RefusedCommand): 
 type Place = Pick<RunReport, 'environment'> & { readonly plan: { readonly path: string } };
 
 /** Renders the reply to a refused line command. @param place set if the refusal applies to only one plan and environment. */
-export function renderRefusedComment(eventId: string, { verb, line }: Said, author: string, problem: Problem, place?: Place): Comment {
+export function renderRefusedComment(eventId: string, { verb, line }: LineCommandRequest, author: string, problem: Problem, place?: Place): Comment {
   const marker = `<!-- lockkeeper: answer to ${eventId} -->`;
   const where = place ? ` for the plan ${code(place.plan.path)} in ${code(place.environment)}` : '';
   return {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
-import { blockComplaints, textOf } from '../../../infra/simulator/slack/block-kit.ts';
+import { textOf, validateBlocks } from '../../../infra/simulator/slack/block-kit.ts';
 import { buttonsOf } from '../../../infra/simulator/slack/press.ts';
 import { hostile } from '../../../test/support/reports/hostile.ts';
 import { changeOf, lineOf, reportOf } from '../../../test/support/reports/report.ts';
@@ -69,7 +69,7 @@ describe('an open approval card', () => {
     expect(rows(open(since(1)))).toContain('Changed since the previous plan: site, NAME 0, value: "old", now "new"');
     expect(rows(open(since(1)))).not.toContain('more changed');
     expect(rows(open(since(20)))).toContain('…and 15 more changed.');
-    expect(blockComplaints(open(since(20)).blocks)).toEqual([]);
+    expect(validateBlocks(open(since(20)).blocks)).toEqual([]);
     expect(rows(open(mixed))).not.toContain('Changed since');
   });
 
@@ -230,7 +230,7 @@ describe('untrusted text', () => {
     fc.assert(
       fc.property(reports, hostile, stops, (report, text, stop) => {
         for (const message of messagesOf(report, text, stop)) {
-          expect(blockComplaints(message.blocks)).toEqual([]);
+          expect(validateBlocks(message.blocks)).toEqual([]);
           expect(message.text.length).toBeLessThan(4000);
           const own = /<!date\^\d+\^\{date_short_pretty\} \{time\}\|[\d: -]+UTC>|<https:\/\/github\.com\/acme\/storefront\/runs\/77\|(the )?check run>/g;
           const foreign = [message.text, JSON.stringify(verbatims(message.blocks))].join('\n').replace(own, '');
@@ -263,13 +263,13 @@ test('the largest plan stays within the limits and keeps its buttons', () => {
     question: { ...question, approvers: names, required: 500, approvedBy: names },
   });
   const message = open(report, { asker: worst, mention: worst });
-  expect(blockComplaints(message.blocks)).toEqual([]);
+  expect(validateBlocks(message.blocks)).toEqual([]);
   expect(buttonsOf(message.blocks ?? [])).toHaveLength(2);
   const decisions = names.map((person) => ({ verdict: 'approve' as const, person, standing: 'verified' as const, at: expiresAt }));
   expect(
-    blockComplaints(endedCard({ ...report, status: 'failed', decisions, problem: { code: 'INTERNAL', message: worst } }, { ...facts, asker: worst }).blocks),
+    validateBlocks(endedCard({ ...report, status: 'failed', decisions, problem: { code: 'INTERNAL', message: worst } }, { ...facts, asker: worst }).blocks),
   ).toEqual([]);
-  expect(blockComplaints(approvedCard(report, { ...facts, approvedBy: names }).blocks)).toEqual([]);
+  expect(validateBlocks(approvedCard(report, { ...facts, approvedBy: names }).blocks)).toEqual([]);
 });
 
 test('a stale-plan reply mentions earlier approvers and names the change', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ShownField } from '../../model/op/op.ts';
+import type { ShownField } from '../../model/op/resource.ts';
 import { pathText } from './plan-text.ts';
 
 const field = (before: ShownField['before'], after: ShownField['after']): ShownField => ({ path: 'value', before, after });

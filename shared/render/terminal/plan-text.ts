@@ -4,7 +4,7 @@ import type { PlanComparison, ResourceComparison } from '../../model/approval/co
 import { resourceOf } from '../../model/approval/differences.ts';
 import type { Action, Effect, PathEffect } from '../../model/approval/effect.ts';
 import { effectsDigest, type PlannedLine } from '../../model/approval/plan-document.ts';
-import type { ShownChange, ShownField } from '../../model/op/op.ts';
+import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
 import { resourceLabelsOf, shortDigest } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';

@@ -1,5 +1,5 @@
 import type { DriftItem, DriftKind } from '../../model/ledger/drift.ts';
-import type { ShownChange, ShownField } from '../../model/op/op.ts';
+import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { LineReport, LineStatus, RunReport, RunStatus } from '../../model/run/report.ts';
 
 export { formatUtc } from '../../errors/format-time.ts';

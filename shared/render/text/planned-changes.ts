@@ -1,5 +1,5 @@
 /** Classifies planned changes, so that every renderer shows the same counts. */
-import type { ShownChange } from '../../model/op/op.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 
 /** In display order, most destructive first. */

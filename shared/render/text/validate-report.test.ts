@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { openWorkbench } from '../../../test/support/ports/workbench.ts';
+import { createHarness } from '../../../test/support/harness/harness.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { validateStoredReport } from './validate-report.ts';
 
 async function stored(): Promise<RunReport> {
-  const bench = openWorkbench();
-  const { id } = await bench.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
-  return bench.report(id);
+  const harness = createHarness();
+  const { id } = await harness.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
+  return harness.report(id);
 }
 
 describe('a stored report', () => {

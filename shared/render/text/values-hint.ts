@@ -1,4 +1,4 @@
-import type { ShownChange } from '../../model/op/op.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { shortDigest } from './approval-text.ts';
 import { qualifyCommands } from './qualify-commands.ts';

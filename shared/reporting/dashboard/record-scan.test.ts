@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import type { Row } from '../../store/dashboard/row.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
-import { rowsNow } from './dashboard-bench.fixture.ts';
+import { rowsNow } from './dashboard.fixture.ts';
 import { recordScanOnDashboard } from './record-scan.ts';
 
 const line = (id: string, resources: LineFinding['resources'], more: Partial<LineFinding> = {}): LineFinding => ({
@@ -42,16 +42,16 @@ const findings = (run: string, fence: number, at: string, lines: readonly LineFi
   beside: [],
   ...more,
 });
-const found = async (bench: Workbench, ...all: readonly Findings[]): Promise<Row> => {
-  for (const one of all) await recordScanOnDashboard(bench.world(), { board: true }, one);
-  return rowsNow(bench)[0] as Row;
+const found = async (harness: Harness, ...all: readonly Findings[]): Promise<Row> => {
+  for (const one of all) await recordScanOnDashboard(harness.world(), { board: true }, one);
+  return rowsNow(harness)[0] as Row;
 };
 const repair = (digest: string) => ({ repair: { digest: digest.repeat(64), lines: [] } });
 const [early, late] = ['2026-01-06T08:00:00.000Z', '2026-01-06T09:00:00.000Z'];
 
 describe('recording a scan', () => {
   it('stores expected and live values with the detection time', async () => {
-    const row = await found(openWorkbench(), findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
+    const row = await found(createHarness(), findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
     expect(row.drift).toMatchObject({
       digest: 'a'.repeat(64),
       counts: { changed: 1 },
@@ -60,79 +60,79 @@ describe('recording a scan', () => {
   });
 
   it('never replaces newer findings, despite clock skew (I11)', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const newer = findings('s2', 2, early, [line('a', [])]);
-    expect((await found(bench, newer, findings('s1', 1, late, [line('a', [drifted('x')])], repair('a')))).drift).toBeUndefined();
-    expect((await found(bench, findings('s3', 2, late, [line('a', [drifted('x')])], repair('a')))).drift?.run).toBe('s3');
+    expect((await found(harness, newer, findings('s1', 1, late, [line('a', [drifted('x')])], repair('a')))).drift).toBeUndefined();
+    expect((await found(harness, findings('s3', 2, late, [line('a', [drifted('x')])], repair('a')))).drift?.run).toBe('s3');
   });
 
   it('keeps the run id of unchanged drift so that its checkbox stays valid', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const first = findings('s1', 1, early, [line('a', [drifted('x')])], repair('a'));
-    expect((await found(bench, first, { ...first, run: 's2', asOf: { fence: 1, at: late } })).drift?.run).toBe('s1');
-    expect((await found(bench, { ...first, run: 's3', asOf: { fence: 1, at: late }, ...repair('b') })).drift?.run).toBe('s3');
+    expect((await found(harness, first, { ...first, run: 's2', asOf: { fence: 1, at: late } })).drift?.run).toBe('s1');
+    expect((await found(harness, { ...first, run: 's3', asOf: { fence: 1, at: late }, ...repair('b') })).drift?.run).toBe('s3');
   });
 
   it('keeps the row and counts the failure when a read fails (R2.9)', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const problem = { code: 'PROVIDER_TIMEOUT', message: 'nothing came' } as const;
     const failed = line('a', [drifted('x')], { looked: 'failed', failed: { step: 'check', problem, times: 3, since: early } });
-    const row = await found(bench, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')), findings('s2', 1, late, [failed], repair('a')));
+    const row = await found(harness, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')), findings('s2', 1, late, [failed], repair('a')));
     expect(row.drift?.digest).toBe('a'.repeat(64));
     expect(row.check).toMatchObject({ code: 'PROVIDER_TIMEOUT', times: 3, since: early });
     const broken = findings('s3', 1, '2026-01-06T10:00:00.000Z', [], { problem: { code: 'PLAN_MISSING', message: 'There is no plan file.' } });
-    expect(await found(bench, broken)).toMatchObject({ failed: { code: 'PLAN_MISSING' }, drift: { digest: 'a'.repeat(64) } });
+    expect(await found(harness, broken)).toMatchObject({ failed: { code: 'PLAN_MISSING' }, drift: { digest: 'a'.repeat(64) } });
   });
 
   it('keeps pending changes of a busy line until every line is scanned (R2.9)', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const { drifted: _drifted, ...wanted } = drifted('x');
     const pending = line('a', [{ ...wanted, pending: true }]);
     const first = findings('s1', 1, early, [pending, line('b', [])], { apply: { digest: 'c'.repeat(64), lines: [] } });
-    const busy = await found(bench, first, findings('s2', 1, late, [line('a', [], { looked: 'busy' }), line('b', [])]));
+    const busy = await found(harness, first, findings('s2', 1, late, [line('a', [], { looked: 'busy' }), line('b', [])]));
     expect(busy).toMatchObject({ pending: { run: 's1', digest: 'c'.repeat(64) }, seen: { run: 's1' } });
-    const seen = await found(bench, findings('s3', 1, late, [line('a', []), line('b', [])]));
+    const seen = await found(harness, findings('s3', 1, late, [line('a', []), line('b', [])]));
     expect(seen).toMatchObject({ seen: { run: 's3' } });
     expect(seen.pending).toBeUndefined();
   });
 
   it('of some lines keeps pending changes and updates drift only if it covers all of it (R2.6)', async () => {
-    const bench = openWorkbench();
-    await found(bench, findings('s1', 1, early, [line('a', [drifted('x')]), line('b', [drifted('y')])], repair('a')));
-    const partly = await found(bench, findings('s2', 1, late, [line('a', [])], { partial: true }));
+    const harness = createHarness();
+    await found(harness, findings('s1', 1, early, [line('a', [drifted('x')]), line('b', [drifted('y')])], repair('a')));
+    const partly = await found(harness, findings('s2', 1, late, [line('a', [])], { partial: true }));
     expect(partly.drift?.counts).toEqual({ changed: 2 });
-    const all = await found(bench, findings('s3', 1, late, [line('a', []), line('b', [drifted('y')])], { partial: true, ...repair('b') }));
+    const all = await found(harness, findings('s3', 1, late, [line('a', []), line('b', [drifted('y')])], { partial: true, ...repair('b') }));
     expect(all.drift).toMatchObject({ counts: { changed: 1 }, digest: 'b'.repeat(64) });
   });
 
   it('counts a drifted resource with pending changes only under Apply (R2.18, R2.25)', async () => {
     const both = { ...drifted('x'), pending: true as const };
     const boxes = { ...repair('a'), apply: { digest: 'c'.repeat(64), lines: [] } };
-    const row = await found(openWorkbench(), findings('s1', 1, early, [line('a', [both, drifted('y')])], boxes));
+    const row = await found(createHarness(), findings('s1', 1, early, [line('a', [both, drifted('y')])], boxes));
     expect(row.drift).toMatchObject({ counts: { changed: 1 }, resources: [{ label: 'y' }] });
     expect(row.pending?.changes).toMatchObject([{ line: 'a', change: { label: 'x' }, drifted: 'changed', firstSeen: early }]);
   });
 
   it('of some lines merges drift into pending changes, or marks the row uncertain (R2.6, R2.18)', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const { drifted: _drifted, firstSeen: _firstSeen, ...wanted } = drifted('x');
     const boxes = { apply: { digest: 'c'.repeat(64), lines: [] } };
-    await found(bench, findings('s1', 1, early, [line('a', [{ ...wanted, pending: true }])], boxes));
+    await found(harness, findings('s1', 1, early, [line('a', [{ ...wanted, pending: true }])], boxes));
     const both = line('a', [{ ...drifted('x'), pending: true }]);
-    expect((await found(bench, findings('s2', 1, late, [both], { partial: true }))).pending).toMatchObject({
+    expect((await found(harness, findings('s2', 1, late, [both], { partial: true }))).pending).toMatchObject({
       digest: 'c'.repeat(64),
       changes: [{ change: { label: 'x' }, drifted: 'changed', firstSeen: early }],
     });
     const clean = line('a', [{ ...wanted, pending: true }]);
-    const again = await found(bench, findings('s3', 1, late, [clean], { partial: true }));
+    const again = await found(harness, findings('s3', 1, late, [clean], { partial: true }));
     expect(again.pending?.changes[0]).not.toHaveProperty('drifted');
-    const nobodyLooked = await found(openWorkbench(), findings('s4', 1, late, [both], { partial: true }));
+    const nobodyLooked = await found(createHarness(), findings('s4', 1, late, [both], { partial: true }));
     expect([nobodyLooked.unsure, nobodyLooked.drift]).toEqual([true, undefined]);
   });
 
   it('stores nothing without a dashboard (R2.30)', async () => {
-    const bench = openWorkbench();
-    await recordScanOnDashboard(bench.world(), {}, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
-    expect(bench.memory.items()).toEqual([]);
+    const harness = createHarness();
+    await recordScanOnDashboard(harness.world(), {}, findings('s1', 1, early, [line('a', [drifted('x')])], repair('a')));
+    expect(harness.memory.items()).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { driftDocumentDigest } from '../../drift/format/document.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
-import type { ShownChange, ShownField } from '../../model/op/op.ts';
+import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { LineFinding } from '../../store/scans/findings.ts';
 import { recordsOfFindings } from './records-of-findings.ts';
@@ -27,10 +27,10 @@ const line = (more: Partial<LineFinding> = {}): LineFinding => ({
 });
 const records = (lines: readonly LineFinding[], beside: readonly DriftItem[] = []) =>
   recordsOfFindings({ plan: 'shop', endedAt: '2026-11-30T10:00:00.000Z', lines, beside });
-const whose = ['member', 'engine', 'address', 'resourceType', 'node', 'instanceOf', 'observedAt', 'read'];
+const identityFields = ['member', 'engine', 'address', 'resourceType', 'node', 'instanceOf', 'observedAt', 'read'];
 /** A resource's record without its identity fields. */
-const said = (more: Partial<ScannedResource>) =>
-  Object.fromEntries(records([line({ resources: [resource(more)] })]).flatMap((one) => Object.entries(one).filter(([name]) => !whose.includes(name))));
+const recordFor = (more: Partial<ScannedResource>) =>
+  Object.fromEntries(records([line({ resources: [resource(more)] })]).flatMap((one) => Object.entries(one).filter(([name]) => !identityFields.includes(name))));
 
 describe('a scan as drift records (R3.1)', () => {
   it('identifies the plan, engine, line and resource key (R3.3, R3.17)', () => {
@@ -51,23 +51,23 @@ describe('a scan as drift records (R3.1)', () => {
 
   it('puts the expected value in before and the live value in after', () => {
     const fields = [{ path: 'value', before: literal('live'), after: literal('wanted') }];
-    expect(said({ drifted: 'changed', change: change('update', ...fields) })).toEqual({
+    expect(recordFor({ drifted: 'changed', change: change('update', ...fields) })).toEqual({
       status: 'drifted',
       attributes: [{ path: 'value', before: 'wanted', after: 'live' }],
     });
-    expect(said({ drifted: 'replaced', change: change('update', ...fields) })).toMatchObject({ status: 'drifted', evidence: { engineCode: 'replaced' } });
-    expect(said({ drifted: 'missing', change: change('create') })).toEqual({ status: 'missing' });
+    expect(recordFor({ drifted: 'replaced', change: change('update', ...fields) })).toMatchObject({ status: 'drifted', evidence: { engineCode: 'replaced' } });
+    expect(recordFor({ drifted: 'missing', change: change('create') })).toEqual({ status: 'missing' });
   });
 
   it('marks only uncreated resources as pending', () => {
-    expect(said({ pending: true, change: change('create') })).toEqual({ status: 'pending' });
-    expect(said({ pending: true, change: change('update', { path: 'a', before: literal('1'), after: literal('2') }) })).toEqual({ status: 'in-sync' });
-    expect(said({ pending: true, drifted: 'changed', change: change('update') })).toMatchObject({ status: 'drifted', attributes: [] });
+    expect(recordFor({ pending: true, change: change('create') })).toEqual({ status: 'pending' });
+    expect(recordFor({ pending: true, change: change('update', { path: 'a', before: literal('1'), after: literal('2') }) })).toEqual({ status: 'in-sync' });
+    expect(recordFor({ pending: true, drifted: 'changed', change: change('update') })).toMatchObject({ status: 'drifted', attributes: [] });
   });
 
   it('omits the expected value if the plan also changed it (R2.16)', () => {
     const fields = [{ path: 'value', before: literal('live'), after: literal('never applied') }];
-    expect(said({ drifted: 'changed', pending: true, change: change('update', ...fields) })).toEqual({
+    expect(recordFor({ drifted: 'changed', pending: true, change: change('update', ...fields) })).toEqual({
       status: 'drifted',
       attributes: [{ path: 'value', after: 'live' }],
       evidence: { pending: true },
@@ -76,8 +76,8 @@ describe('a scan as drift records (R3.1)', () => {
 
   it('marks a missing but ignored resource as not compared (R3.20)', () => {
     const ignored = [{ reason: 'marketing changes it' }];
-    expect(said({ ignored })).toMatchObject({ status: 'in-sync', attributesUnobserved: { reason: 'filtered' } });
-    expect(said({ ignored, gone: true })).toEqual({ status: 'not-observed', unobserved: { reason: 'filtered', detail: 'ignored, marketing changes it' } });
+    expect(recordFor({ ignored })).toMatchObject({ status: 'in-sync', attributesUnobserved: { reason: 'filtered' } });
+    expect(recordFor({ ignored, gone: true })).toEqual({ status: 'not-observed', unobserved: { reason: 'filtered', detail: 'ignored, marketing changes it' } });
   });
 
   it('includes drift history but excludes it from the digest', () => {
@@ -96,20 +96,20 @@ describe('a scan as drift records (R3.1)', () => {
     const hidden = { path: 'value', before: { state: 'sensitive' }, after: literal('CANARY') } as const;
     const shown = { path: 'value', before: literal('CANARY'), after: literal('CANARY') };
     const attributes = [{ path: 'value', sensitive: true }];
-    expect(said({ drifted: 'changed', change: change('update', { ...hidden, after: { state: 'secret', ref: 'X' } }) })).toEqual({
+    expect(recordFor({ drifted: 'changed', change: change('update', { ...hidden, after: { state: 'secret', ref: 'X' } }) })).toEqual({
       status: 'drifted',
       attributes,
     });
     // A hidden literal is not marked as a secret.
-    expect(said({ drifted: 'changed', change: change('update', hidden) })).toEqual({ status: 'drifted', attributes: [{ path: 'value' }] });
-    expect(said({ key: 'env:preview:DB_PASSWORD', drifted: 'changed', change: change('update', shown) })).toEqual({ status: 'drifted', attributes });
+    expect(recordFor({ drifted: 'changed', change: change('update', hidden) })).toEqual({ status: 'drifted', attributes: [{ path: 'value' }] });
+    expect(recordFor({ key: 'env:preview:DB_PASSWORD', drifted: 'changed', change: change('update', shown) })).toEqual({ status: 'drifted', attributes });
   });
 
   it('marks accepted and ignored resources as not compared, with a reason (R3.20)', () => {
     const accepted = { until: '2027-01-01T00:00:00.000Z', by: 'ada', reason: 'until the move' };
     const detail = 'accepted until 2027-01-01 00:00 UTC, until the move';
-    expect(said({ accepted })).toEqual({ status: 'in-sync', attributesUnobserved: { reason: 'filtered', detail } });
-    expect(said({ drifted: 'changed', ignored: [{ path: 'tags', reason: 'the owner sets them' }] })).toMatchObject({
+    expect(recordFor({ accepted })).toEqual({ status: 'in-sync', attributesUnobserved: { reason: 'filtered', detail } });
+    expect(recordFor({ drifted: 'changed', ignored: [{ path: 'tags', reason: 'the owner sets them' }] })).toMatchObject({
       status: 'drifted',
       attributesUnobserved: { reason: 'filtered', detail: 'tags ignored, the owner sets them' },
     });

@@ -1,43 +1,43 @@
 import { describe, expect, test } from 'vitest';
-import { commitOf, openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { commitOf, createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 
 const lines = [{ id: 'a', things: { a: '1' } }];
-const checkOf = (bench: Workbench, commit: string) =>
-  [...bench.code.checks.values()].filter((check) => check.commit === commitOf(commit) && check.name === 'lockkeeper / preview');
+const checkOf = (harness: Harness, commit: string) =>
+  [...harness.code.checks.values()].filter((check) => check.commit === commitOf(commit) && check.name === 'lockkeeper / preview');
 
 /** A run that made a change, then lost its messages and its lease. */
-async function deadRun(bench: Workbench): Promise<string> {
-  bench.pull(7, 'one', lines);
-  const dead = await bench.event('opened', 7, 'one');
-  while (bench.provider.writes.length === 0) await bench.deliver(bench.queues.take() as NonNullable<ReturnType<typeof bench.queues.take>>);
-  while (bench.queues.nextAt() !== undefined) bench.queues.take() ?? bench.clock.set(bench.queues.nextAt() as number);
-  bench.clock.advance(18_001);
+async function deadRun(harness: Harness): Promise<string> {
+  harness.pull(7, 'one', lines);
+  const dead = await harness.event('opened', 7, 'one');
+  while (harness.provider.writes.length === 0) await harness.deliver(harness.queues.take() as NonNullable<ReturnType<typeof harness.queues.take>>);
+  while (harness.queues.nextAt() !== undefined) harness.queues.take() ?? harness.clock.set(harness.queues.nextAt() as number);
+  harness.clock.advance(18_001);
   return dead;
 }
 
 describe('the check run of a run that lost its lease', () => {
   test('fails without affecting the comment or check of the new holder', async () => {
-    const bench = openWorkbench();
-    const dead = await deadRun(bench);
-    expect(checkOf(bench, 'one')).toMatchObject([{ status: 'in_progress', externalId: dead }]);
-    await bench.release(7, 'two', lines);
-    const comments = [...bench.code.comments];
-    await bench.sweep();
-    await bench.sweep();
-    expect(await bench.run(dead)).toMatchObject({ outcome: 'fenced-out' });
-    expect(checkOf(bench, 'one')).toMatchObject([{ status: 'completed', conclusion: 'failure', externalId: dead }]);
-    expect(checkOf(bench, 'two')).toMatchObject([{ status: 'completed', conclusion: 'success' }]);
-    expect([...bench.code.comments]).toEqual(comments);
+    const harness = createHarness();
+    const dead = await deadRun(harness);
+    expect(checkOf(harness, 'one')).toMatchObject([{ status: 'in_progress', externalId: dead }]);
+    await harness.release(7, 'two', lines);
+    const comments = [...harness.code.comments];
+    await harness.sweep();
+    await harness.sweep();
+    expect(await harness.run(dead)).toMatchObject({ outcome: 'fenced-out' });
+    expect(checkOf(harness, 'one')).toMatchObject([{ status: 'completed', conclusion: 'failure', externalId: dead }]);
+    expect(checkOf(harness, 'two')).toMatchObject([{ status: 'completed', conclusion: 'success' }]);
+    expect([...harness.code.comments]).toEqual(comments);
   });
 
   test('is left to the new holder if both run the same commit', async () => {
-    const bench = openWorkbench();
-    const dead = await deadRun(bench);
-    const next = await bench.event('synchronize', 7, 'one');
-    await bench.quiet();
-    await bench.sweep();
-    await bench.sweep();
-    expect(await bench.run(dead)).toMatchObject({ outcome: 'fenced-out' });
-    expect(checkOf(bench, 'one')).toMatchObject([{ status: 'completed', conclusion: 'success', externalId: next }]);
+    const harness = createHarness();
+    const dead = await deadRun(harness);
+    const next = await harness.event('synchronize', 7, 'one');
+    await harness.quiet();
+    await harness.sweep();
+    await harness.sweep();
+    expect(await harness.run(dead)).toMatchObject({ outcome: 'fenced-out' });
+    expect(checkOf(harness, 'one')).toMatchObject([{ status: 'completed', conclusion: 'success', externalId: next }]);
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { plannedIn } from '../../../test/support/ports/rounds.ts';
-import { openWorkbench } from '../../../test/support/ports/workbench.ts';
+import { createHarness } from '../../../test/support/harness/harness.ts';
+import { plannedIn } from '../../../test/support/harness/rounds.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
@@ -50,7 +50,7 @@ interface Shuffle {
 }
 
 /** Builds the same plan with different ordering and run metadata. */
-function told({ lines, inside, id, at, attempt }: Shuffle) {
+function buildShuffled({ lines, inside, id, at, attempt }: Shuffle) {
   const of = <T>(list: readonly T[]): T[] => inside.map((place) => list[place] as T);
   const line = (name: string, order: number): RunLine => {
     const result: LineResult = {
@@ -74,7 +74,7 @@ function told({ lines, inside, id, at, attempt }: Shuffle) {
 const places = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
 
 test('the document does not depend on ordering, time, attempts or ids [MUT-30]', () => {
-  const first = told({ lines: [0, 1, 2], inside: [0, 1, 2], id: 'first', at: '2026-01-01T00:00:00.000Z', attempt: 1 });
+  const first = buildShuffled({ lines: [0, 1, 2], inside: [0, 1, 2], id: 'first', at: '2026-01-01T00:00:00.000Z', attempt: 1 });
   expect(first).not.toContain('2026');
   expect(first).not.toContain('at ten');
   expect(JSON.parse(first)).toMatchObject({
@@ -87,30 +87,30 @@ test('the document does not depend on ordering, time, attempts or ids [MUT-30]',
   });
   fc.assert(
     fc.property(fc.record({ lines: places, inside: places, id: fc.uuid(), at: fc.date().map(String), attempt: fc.integer({ min: 1 }) }), (shuffle) => {
-      expect(told(shuffle)).toBe(first);
+      expect(buildShuffled(shuffle)).toBe(first);
     }),
     { seed: 4, numRuns: 200 },
   );
 });
 
 test('a later run over the same state has the same digest and includes unchanged resources', async () => {
-  const bench = openWorkbench();
-  bench.provider.edit('y', '2');
-  bench.pull(7, 'one', [
+  const harness = createHarness();
+  harness.provider.edit('y', '2');
+  harness.pull(7, 'one', [
     { id: 'b', things: { y: '2' } },
     { id: 'a', things: { x: '1' } },
   ]);
   const ask = async () => {
-    const id = await bench.command({ commit: 'one', environment: 'production', scope: 'main' });
-    await bench.quiet();
-    return bench.run(id);
+    const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
+    await harness.quiet();
+    return harness.run(id);
   };
   const earlier = await ask();
-  bench.clock.advance(3_600_000);
+  harness.clock.advance(3_600_000);
   const later = await ask();
   expect(later.question?.digest).toBe(earlier.question?.digest);
   expect(later.id).not.toBe(earlier.id);
-  expect(plannedIn(bench, later)).toMatchObject({
+  expect(plannedIn(harness, later)).toMatchObject({
     format: 2,
     lines: [
       { id: 'a', effects: [{ action: 'create' }] },

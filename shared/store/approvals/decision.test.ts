@@ -95,9 +95,9 @@ test('an approval can be withdrawn (P7)', async () => {
 
 test.each(['done', 'never'] as const)('a decision is written once despite a lost response (%s)', async (effect) => {
   const { memory, writer } = opened();
-  memory.faults.loseAnswer((call) => call.op === 'write', effect);
+  memory.faults.loseResponse((call) => call.op === 'write', effect);
   expect(await recordDecision(writer, question, by('kim', 'approve', 1))).toMatchObject({ verdict: 'approve' });
-  memory.faults.loseAnswer((call) => call.op === 'write' && 'set' in (call.change ?? {}), effect);
+  memory.faults.loseResponse((call) => call.op === 'write' && 'set' in (call.change ?? {}), effect);
   expect(await recordDecision(writer, question, by('kim', 'reject', 2))).toMatchObject({ verdict: 'reject', at: at(2) });
   expect(await said(memory.table)).toEqual([['kim', 'reject', at(2)]]);
 });

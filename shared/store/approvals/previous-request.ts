@@ -1,4 +1,4 @@
-import type { ShownField } from '../../model/op/op.ts';
+import type { ShownField } from '../../model/op/resource.ts';
 import type { ChangedLiteral, LineReport, ReportedApprovalRequest, RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';

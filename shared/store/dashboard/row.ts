@@ -1,6 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import type { CheckboxKind } from '../../model/dashboard/checkbox.ts';
-import type { ShownChange } from '../../model/op/op.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
 import type { RunStatus } from '../../model/run/report.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import type { AsOf } from '../../model/scan/scan-options.ts';

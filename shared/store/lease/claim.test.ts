@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { Effect } from '../../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
-import type { Effect } from '../../../test/support/ports/faults.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable, type TableCall, written } from '../../../test/support/ports/memory-table.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
@@ -26,7 +26,7 @@ const entry: Entry = {
 };
 const isClaim = written('CLAIM#');
 
-function bench() {
+function harness() {
   const memory = memoryTable();
   const clock = manualClock();
   const world = { table: memory.table, ids: countingIds(), clock, timing: { leaseTtl: 900_000, skew: 0 } };
@@ -62,13 +62,13 @@ describe('an identity (R1.74, R1.97)', () => {
 
 describe('taking a claim (P4)', () => {
   test('succeeds if it is free', async () => {
-    const { take, owner } = bench();
+    const { take, owner } = harness();
     expect(await take(here)).toMatchObject({ ours: true });
     expect(await owner()).toBe(`${here} a`);
   });
 
   test('renews the writeId if it is already ours', async () => {
-    const { take, claim } = bench();
+    const { take, claim } = harness();
     await take(here);
     const before = await claim();
     const again = await take(here);
@@ -78,7 +78,7 @@ describe('taking a claim (P4)', () => {
   });
 
   test('whose owner holds a live lease is refused, entry or not (R1.86)', async () => {
-    const { take, hold, owner } = bench();
+    const { take, hold, owner } = harness();
     await hold(here, 'one');
     await take(here);
     expect(await take(there)).toMatchObject({ ours: false, owner: { scope: here, line: 'a' } });
@@ -86,7 +86,7 @@ describe('taking a claim (P4)', () => {
   });
 
   test('whose owner has an entry is refused, lease or not', async () => {
-    const { take, hold, record, world } = bench();
+    const { take, hold, record, world } = harness();
     await record(here, await hold(here, 'one'));
     await take(here);
     await releaseLease(world, here, 'one');
@@ -94,7 +94,7 @@ describe('taking a claim (P4)', () => {
   });
 
   test('whose owner has neither is taken over', async () => {
-    const { take, hold, owner, clock } = bench();
+    const { take, hold, owner, clock } = harness();
     await hold(here, 'one');
     await take(here);
     clock.advance(900_001);
@@ -103,7 +103,7 @@ describe('taking a claim (P4)', () => {
   });
 
   test('reads claim, then lease, then ledger line, in this order', async () => {
-    const { take, hold, memory, clock } = bench();
+    const { take, hold, memory, clock } = harness();
     await hold(here, 'one');
     await take(here);
     clock.advance(900_001);
@@ -114,7 +114,7 @@ describe('taking a claim (P4)', () => {
   });
 
   test('from an owner that records its entry between our reading of lease and ledger finds the entry', async () => {
-    const { take, hold, record, memory, clock, owner } = bench();
+    const { take, hold, record, memory, clock, owner } = harness();
     const tenure = await hold(here, 'one');
     await take(here);
     clock.advance(900_001);
@@ -127,7 +127,7 @@ describe('taking a claim (P4)', () => {
   });
 
   test('from an owner that claims it again meanwhile is refused', async () => {
-    const { take, hold, memory, clock, owner } = bench();
+    const { take, hold, memory, clock, owner } = harness();
     await hold(here, 'one');
     await take(here);
     clock.advance(900_001);
@@ -140,7 +140,7 @@ describe('taking a claim (P4)', () => {
   });
 
   test('by two at once has one winner', async () => {
-    const { take, hold } = bench();
+    const { take, hold } = harness();
     await hold(here, 'one');
     await hold(there, 'two');
     const answers = await Promise.all([take(here), take(there)]);
@@ -150,7 +150,7 @@ describe('taking a claim (P4)', () => {
 
 describe('releasing a claim (P4)', () => {
   test('does not remove a newer one', async () => {
-    const { take, claim, owner, world } = bench();
+    const { take, claim, owner, world } = harness();
     await take(here);
     const seen = await claim();
     await take(here);
@@ -161,7 +161,7 @@ describe('releasing a claim (P4)', () => {
   });
 
   test('to another line requires that it is unchanged', async () => {
-    const { take, claim, owner, world } = bench();
+    const { take, claim, owner, world } = harness();
     await take(here);
     const seen = await claim();
     expect(await moveClaim(world, thing, seen, 'b')).toBe(true);
@@ -172,19 +172,19 @@ describe('releasing a claim (P4)', () => {
 });
 
 test.each<Effect>(['done', 'never'])('every claim write survives a lost response (%s)', async (effect) => {
-  const { take, claim, owner, memory, world, clock, hold } = bench();
+  const { take, claim, owner, memory, world, clock, hold } = harness();
   await hold(here, 'one');
-  memory.faults.loseAnswer(isClaim, effect);
+  memory.faults.loseResponse(isClaim, effect);
   expect(await take(here)).toMatchObject({ ours: true });
-  memory.faults.loseAnswer(isClaim, effect);
+  memory.faults.loseResponse(isClaim, effect);
   const again = await take(here);
   expect(again.ours && again.writeId).toBe((await claim()).writeId);
-  memory.faults.loseAnswer(isClaim, effect);
+  memory.faults.loseResponse(isClaim, effect);
   expect(await moveClaim(world, thing, await claim(), 'b')).toBe(true);
   clock.advance(900_001);
-  memory.faults.loseAnswer(isClaim, effect);
+  memory.faults.loseResponse(isClaim, effect);
   expect(await take(there)).toMatchObject({ ours: true });
-  memory.faults.loseAnswer(isClaim, effect);
+  memory.faults.loseResponse(isClaim, effect);
   await dropClaim(world, thing, await claim());
   expect(await owner()).toBeUndefined();
 });

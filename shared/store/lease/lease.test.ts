@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { Effect } from '../../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
-import type { Effect } from '../../../test/support/ports/faults.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
 import { headKey, leaseKey, ledgerKey } from '../../table/keys.ts';
@@ -13,7 +13,7 @@ const skew = 30_000;
 const { pk } = leaseKey(scope);
 const isLease = written(pk, 'LEASE');
 
-function bench() {
+function harness() {
   const memory = memoryTable();
   const clock = manualClock();
   const world = { table: memory.table, ids: countingIds(), clock, timing: { leaseTtl: ttl, skew } };
@@ -23,7 +23,7 @@ function bench() {
 
 describe('a grant (P3)', () => {
   test('of a new lease has fence 1', async () => {
-    const { grant, lease } = bench();
+    const { grant, lease } = harness();
     expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
     expect(await lease()).toMatchObject({ holder: 'one', fence: 1, sealedAt: 1, released: false });
   });
@@ -33,7 +33,7 @@ describe('a grant (P3)', () => {
     ['sealedAt', 'never'],
     ['waiters', 'two'],
   ])('of a lease whose `%s` is damaged is refused, and tried no second time (I11)', async (attribute, value) => {
-    const { grant, memory } = bench();
+    const { grant, memory } = harness();
     await grant('one');
     await memory.table.write(leaseKey(scope), { set: { [attribute]: value } }, { is: 'always' });
     const calls = memory.calls.length;
@@ -42,14 +42,14 @@ describe('a grant (P3)', () => {
   });
 
   test('of an expired lease raises the fence and names the old holder (R1.90)', async () => {
-    const { grant, clock } = bench();
+    const { grant, clock } = harness();
     await grant('one');
     clock.advance(ttl + 1);
     expect(await grant('two')).toMatchObject({ granted: true, tenure: { fence: 2 }, tookOver: 'one' });
   });
 
   test('of a released lease raises the fence and took nothing over', async () => {
-    const { grant, world } = bench();
+    const { grant, world } = harness();
     await grant('one');
     await releaseLease(world, scope, 'one');
     const granted = await grant('two');
@@ -58,20 +58,20 @@ describe('a grant (P3)', () => {
   });
 
   test('of our own live lease has the same fence, so that a duplicate does not fence the run out', async () => {
-    const { grant } = bench();
+    const { grant } = harness();
     await grant('one');
     expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
   });
 
   test("of another run's live lease is refused and names the holder (R1.43)", async () => {
-    const { grant, clock } = bench();
+    const { grant, clock } = harness();
     await grant('one');
     clock.advance(ttl);
     expect(await grant('two')).toMatchObject({ granted: false, lease: { holder: 'one', fence: 1 } });
   });
 
   test('has one winner in a race', async () => {
-    const { grant, lease } = bench();
+    const { grant, lease } = harness();
     const grants = await Promise.all([grant('one'), grant('two')]);
     expect(grants.filter((one) => one.granted)).toHaveLength(1);
     expect((await lease()).fence).toBe(1);
@@ -80,13 +80,13 @@ describe('a grant (P3)', () => {
 
 describe('the deadline is two clock skews before another run may start (P1.2, P3, R1.91)', () => {
   test('from when the grant was sent', async () => {
-    const { grant, clock } = bench();
+    const { grant, clock } = harness();
     const sent = clock.now();
     expect(await grant('one')).toMatchObject({ tenure: { deadline: sent + ttl - 2 * skew } });
   });
 
   test('and never after the lease ends', async () => {
-    const { grant, enter, clock } = bench();
+    const { grant, enter, clock } = harness();
     const sent = clock.now();
     await grant('one');
     clock.advance(ttl / 4);
@@ -96,7 +96,7 @@ describe('the deadline is two clock skews before another run may start (P1.2, P3
 
 describe('entering (P3)', () => {
   test('renews when less than two thirds is left (R1.44, R1.87)', async () => {
-    const { grant, enter, lease, clock } = bench();
+    const { grant, enter, lease, clock } = harness();
     await grant('one');
     clock.advance(ttl / 3);
     await enter('one');
@@ -108,14 +108,14 @@ describe('entering (P3)', () => {
   });
 
   test('regrants an expired, untaken lease with the next fence', async () => {
-    const { grant, enter, clock } = bench();
+    const { grant, enter, clock } = harness();
     await grant('one');
     clock.advance(ttl + 1);
     expect(await enter('one')).toMatchObject({ ours: true, tenure: { fence: 2 } });
   });
 
   test('fails if another run holds it, whether live, expired or released (R1.89)', async () => {
-    const { grant, enter, clock, world } = bench();
+    const { grant, enter, clock, world } = harness();
     await grant('one');
     clock.advance(ttl + 1);
     await grant('two');
@@ -127,11 +127,11 @@ describe('entering (P3)', () => {
   });
 
   test('fails if there is no lease', async () => {
-    expect(await bench().enter('one')).toEqual({ ours: false, lease: undefined });
+    expect(await harness().enter('one')).toEqual({ ours: false, lease: undefined });
   });
 
   test('loses against another run that takes the lease between the reading and the grant', async () => {
-    const { grant, enter, clock, memory } = bench();
+    const { grant, enter, clock, memory } = harness();
     await grant('one');
     clock.advance(ttl + 1);
     memory.faults.before(isLease, () => grant('two'));
@@ -140,7 +140,7 @@ describe('entering (P3)', () => {
 });
 
 describe('fencing (P3)', () => {
-  async function withLine(b: ReturnType<typeof bench>) {
+  async function withLine(b: ReturnType<typeof harness>) {
     const granted = await b.grant('one');
     if (!granted.granted) throw new Error('not granted');
     await createLedgerLine(b.world, scope, granted.tenure, 'one', { line: 'a', adapter: 'x', op: 'y', needs: [] });
@@ -148,7 +148,7 @@ describe('fencing (P3)', () => {
   }
 
   test('raises the fence of every ledger line and leaves version and content, so that a late worker is refused (I9, R1.88)', async () => {
-    const b = bench();
+    const b = harness();
     const late = await withLine(b);
     const before = await readLedgerLine(b.memory.table, scope, 'a');
     if (!before) throw new Error('no line');
@@ -159,7 +159,7 @@ describe('fencing (P3)', () => {
   });
 
   test('finishes and is marked before the grant returns', async () => {
-    const b = bench();
+    const b = harness();
     await withLine(b);
     b.clock.advance(ttl + 1);
     const from = b.memory.writes.length;
@@ -169,7 +169,7 @@ describe('fencing (P3)', () => {
   });
 
   test.each(['grant', 'enter'] as const)('is repeated after a crash (%s)', async (next) => {
-    const b = bench();
+    const b = harness();
     await withLine(b);
     b.clock.advance(ttl + 1);
     b.memory.faults.fail(written(pk, 'LEDGER#'), new Error('died while it sealed'));
@@ -182,7 +182,7 @@ describe('fencing (P3)', () => {
   });
 
   test('does not recreate a deleted ledger line', async () => {
-    const b = bench();
+    const b = harness();
     await withLine(b);
     b.clock.advance(ttl + 1);
     b.memory.faults.before(written(pk, 'LEDGER#'), () => b.memory.table.write(ledgerKey(scope, 'a'), { delete: true }, { is: 'always' }));
@@ -194,7 +194,7 @@ describe('fencing (P3)', () => {
 
 describe('waiting and release (P3)', () => {
   test('release returns the waiters and keeps the fence', async () => {
-    const { grant, world, lease } = bench();
+    const { grant, world, lease } = harness();
     await grant('one');
     const seen = await lease();
     expect(await waitForLease(world, scope, 'two', seen)).toBe('waiting');
@@ -204,7 +204,7 @@ describe('waiting and release (P3)', () => {
   });
 
   test('a run cannot register as waiting after the release', async () => {
-    const { grant, world, lease } = bench();
+    const { grant, world, lease } = harness();
     await grant('one');
     const seen = await lease();
     await releaseLease(world, scope, 'one');
@@ -212,7 +212,7 @@ describe('waiting and release (P3)', () => {
   });
 
   test('a run cannot register as waiting under another fence', async () => {
-    const { grant, world, lease, clock } = bench();
+    const { grant, world, lease, clock } = harness();
     await grant('one');
     const seen = await lease();
     clock.advance(ttl + 1);
@@ -221,7 +221,7 @@ describe('waiting and release (P3)', () => {
   });
 
   test('a release does not affect a newer holder (I9)', async () => {
-    const { grant, world, lease, clock } = bench();
+    const { grant, world, lease, clock } = harness();
     await grant('one');
     clock.advance(ttl + 1);
     await grant('two');
@@ -230,7 +230,7 @@ describe('waiting and release (P3)', () => {
   });
 
   test('a waiter that comes between the reading and the release is woken, too', async () => {
-    const { grant, world, lease, memory } = bench();
+    const { grant, world, lease, memory } = harness();
     await grant('one');
     const seen = await lease();
     memory.faults.before(
@@ -243,53 +243,53 @@ describe('waiting and release (P3)', () => {
 
 describe.each<Effect>(['done', 'never'])('every lease write survives a lost response (%s) (P4)', (effect) => {
   test('the grant of a new lease', async () => {
-    const { grant, memory, lease } = bench();
-    memory.faults.loseAnswer(isLease, effect);
+    const { grant, memory, lease } = harness();
+    memory.faults.loseResponse(isLease, effect);
     expect(await grant('one')).toMatchObject({ granted: true, tenure: { fence: 1 } });
     expect(await lease()).toMatchObject({ fence: 1, sealedAt: 1 });
   });
 
   test('the fenced mark', async () => {
-    const { grant, memory, lease } = bench();
+    const { grant, memory, lease } = harness();
     let writes = 0;
-    memory.faults.loseAnswer((call) => isLease(call) && ++writes === 2, effect);
+    memory.faults.loseResponse((call) => isLease(call) && ++writes === 2, effect);
     await grant('one');
     expect(await lease()).toMatchObject({ fence: 1, sealedAt: 1 });
   });
 
   test('a takeover, an own lease granted again, and the renewal', async () => {
-    const { grant, enter, memory, lease, clock } = bench();
+    const { grant, enter, memory, lease, clock } = harness();
     await grant('one');
     clock.advance(ttl + 1);
-    memory.faults.loseAnswer(isLease, effect);
+    memory.faults.loseResponse(isLease, effect);
     expect(await grant('two')).toMatchObject({ granted: true, tenure: { fence: 2 }, tookOver: 'one' });
     clock.advance(ttl + 1);
-    memory.faults.loseAnswer(isLease, effect);
+    memory.faults.loseResponse(isLease, effect);
     expect(await enter('two')).toMatchObject({ ours: true, tenure: { fence: 3 } });
     clock.advance(ttl / 2);
-    memory.faults.loseAnswer(isLease, effect);
+    memory.faults.loseResponse(isLease, effect);
     expect(await enter('two')).toMatchObject({ ours: true, tenure: { fence: 3, deadline: clock.now() + ttl - 2 * skew } });
     expect((await lease()).expiresAt).toBe(clock.now() + ttl);
   });
 
   test('the raising of a fence', async () => {
-    const b = bench();
+    const b = harness();
     const granted = await b.grant('one');
     if (!granted.granted) throw new Error('not granted');
     await createLedgerLine(b.world, scope, granted.tenure, 'one', { line: 'a', adapter: 'x', op: 'y', needs: [] });
     b.clock.advance(ttl + 1);
-    b.memory.faults.loseAnswer(written(pk, 'LEDGER#'), effect);
+    b.memory.faults.loseResponse(written(pk, 'LEDGER#'), effect);
     await b.grant('two');
     expect(b.memory.peek(pk, 'LEDGER#a')?.['fence']).toBe(2);
   });
 
   test('waiter registration and release', async () => {
-    const { grant, world, lease, memory } = bench();
+    const { grant, world, lease, memory } = harness();
     await grant('one');
     const seen = await lease();
-    memory.faults.loseAnswer(isLease, effect);
+    memory.faults.loseResponse(isLease, effect);
     expect(await waitForLease(world, scope, 'two', seen)).toBe('waiting');
-    memory.faults.loseAnswer(isLease, effect);
+    memory.faults.loseResponse(isLease, effect);
     expect(await releaseLease(world, scope, 'one')).toEqual(['two']);
     expect(await lease()).toMatchObject({ released: true, waiters: [] });
   });
@@ -299,7 +299,7 @@ describe('a lease TTL from policy (P3)', () => {
   const own = 2 * ttl;
 
   test('is used by workers that do not know the policy', async () => {
-    const { world, clock, lease, enter } = bench();
+    const { world, clock, lease, enter } = harness();
     const granted = await grantLease(world, scope, 'one', { ttl: own });
     expect(granted).toMatchObject({ granted: true, tenure: { deadline: clock.now() + own - 2 * skew } });
     expect(await lease()).toMatchObject({ ttl: own, expiresAt: clock.now() + own });
@@ -311,7 +311,7 @@ describe('a lease TTL from policy (P3)', () => {
   });
 
   test('applies only to that run', async () => {
-    const { world, clock, lease, grant } = bench();
+    const { world, clock, lease, grant } = harness();
     await grantLease(world, scope, 'one', { ttl: own });
     clock.advance(own + 1);
     await grant('two');
@@ -320,7 +320,7 @@ describe('a lease TTL from policy (P3)', () => {
   });
 
   test("is never below the installation's minimum", async () => {
-    const { world, clock, lease } = bench();
+    const { world, clock, lease } = harness();
     await grantLease({ ...world, timing: { ...world.timing, leastLeaseTtl: ttl } }, scope, 'one', { ttl: 1000 });
     expect(await lease()).toMatchObject({ expiresAt: clock.now() + ttl });
   });

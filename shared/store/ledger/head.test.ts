@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { Effect } from '../../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
-import type { Effect } from '../../../test/support/ports/faults.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
 import { scopeKey } from '../../table/keys.ts';
 import { addOpenRun, dropNotes, dropOpenRuns, ensureHead, type Head, noteEvent, readHead, saveHead, withCommit } from './head.ts';
@@ -11,7 +11,7 @@ const scope = scopeKey(address);
 const tenure = (fence: number) => ({ fence, deadline: Number.MAX_SAFE_INTEGER });
 const isHead = written('SCOPE#', 'HEAD');
 
-async function bench() {
+async function harness() {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
   const read = async () => (await readHead(memory.table, scope)) as Head;
@@ -20,7 +20,7 @@ async function bench() {
 }
 
 test('a head is created once and indexed by repository', async () => {
-  const { memory, writer, read } = await bench();
+  const { memory, writer, read } = await harness();
   const before = await read();
   expect(await ensureHead(writer, address, tenure(2))).toEqual(before);
   const listed = await memory.table.list({ index: 'repo', partition: '71', prefix: 'scope#pr-7#' });
@@ -28,7 +28,7 @@ test('a head is created once and indexed by repository', async () => {
 });
 
 test('notes and open runs come and go without touching version or fence (P5)', async () => {
-  const { writer, read } = await bench();
+  const { writer, read } = await harness();
   const before = await read();
   await noteEvent(writer, scope, 'deployed');
   await addOpenRun(writer, scope, 'one');
@@ -38,7 +38,7 @@ test('notes and open runs come and go without touching version or fence (P5)', a
 });
 
 test('removing notes keeps ones added meanwhile (P5)', async () => {
-  const { writer, read } = await bench();
+  const { writer, read } = await harness();
   await noteEvent(writer, scope, 'first');
   const { notes } = await read();
   await noteEvent(writer, scope, 'second');
@@ -57,7 +57,7 @@ test('an event for a scope without a head creates nothing', async () => {
 });
 
 test('saving a head requires its version and a current fence (I9)', async () => {
-  const { writer, read } = await bench();
+  const { writer, read } = await harness();
   const stale = await read();
   await saveHead(writer, scope, tenure(2), stale, { receipt: 'r' });
   await expect(saveHead(writer, scope, tenure(2), stale, {})).rejects.toBeInstanceOf(LedgerConflict);
@@ -65,7 +65,7 @@ test('saving a head requires its version and a current fence (I9)', async () => 
 });
 
 test('a tombstone stays until explicitly removed', async () => {
-  const { writer, read } = await bench();
+  const { writer, read } = await harness();
   await saveHead(writer, scope, tenure(1), await read(), { tombstone: { run: 'one', at: 'now' } });
   await saveHead(writer, scope, tenure(1), await read(), { settled: { run: 'one', fence: 1 } });
   expect((await read()).tombstone).toEqual({ run: 'one', at: 'now' });
@@ -86,18 +86,18 @@ test.each<Effect>(['done', 'never'])('every head write survives a lost response 
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
   const read = async () => (await readHead(memory.table, scope)) as Head;
-  memory.faults.loseAnswer(isHead, effect);
+  memory.faults.loseResponse(isHead, effect);
   await ensureHead(writer, address, tenure(1));
-  memory.faults.loseAnswer(isHead, effect);
+  memory.faults.loseResponse(isHead, effect);
   expect(await noteEvent(writer, scope, 'deployed')).toBe(true);
-  memory.faults.loseAnswer(isHead, effect);
+  memory.faults.loseResponse(isHead, effect);
   await addOpenRun(writer, scope, 'one');
-  memory.faults.loseAnswer(isHead, effect);
+  memory.faults.loseResponse(isHead, effect);
   const saved = await saveHead(writer, scope, tenure(2), await read(), { receipt: 'r' });
   expect(await read()).toEqual({ ...saved, notes: ['deployed'], openRuns: ['one'] });
-  memory.faults.loseAnswer(isHead, effect);
+  memory.faults.loseResponse(isHead, effect);
   await dropNotes(writer, scope, ['deployed']);
-  memory.faults.loseAnswer(isHead, effect);
+  memory.faults.loseResponse(isHead, effect);
   await dropOpenRuns(writer, scope, ['one']);
   expect(await read()).toMatchObject({ notes: [], openRuns: [] });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { Effect } from '../../../test/support/faults/store-faults.ts';
 import { countingIds } from '../../../test/support/ports/counting-ids.ts';
-import type { Effect } from '../../../test/support/ports/faults.ts';
 import { memoryTable, written } from '../../../test/support/ports/memory-table.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { present } from '../../ports/condition.ts';
@@ -24,7 +24,7 @@ const entryOf = (key: string, label = key): Entry => ({
   sequence: key,
 });
 
-async function bench() {
+async function harness() {
   const memory = memoryTable();
   const writer = { table: memory.table, ids: countingIds() };
   const make = (run = 'one', fence = 1) => createLedgerLine(writer, scope, tenure(fence), run, { line: 'a', adapter: 'example', op: 'things', needs: [] });
@@ -36,7 +36,7 @@ async function bench() {
 const ledgerLine = written('SCOPE#', 'LEDGER#');
 
 test('a ledger line is created once: doing it again overwrites nothing (P4)', async () => {
-  const { writer, make, read } = await bench();
+  const { writer, make, read } = await harness();
   await saveLedgerLine(writer, scope, tenure(1), 'one', await read(), { entries: [entryOf('k')] });
   const before = await read();
   await make('two', 2);
@@ -44,7 +44,7 @@ test('a ledger line is created once: doing it again overwrites nothing (P4)', as
 });
 
 test('a save returns the line for the next save', async () => {
-  const { writer, read } = await bench();
+  const { writer, read } = await harness();
   const first = await saveLedgerLine(writer, scope, tenure(1), 'one', await read(), { entries: [entryOf('k')] });
   expect(await read()).toEqual(first);
   const second = await saveLedgerLine(writer, scope, tenure(1), 'one', first, { entries: [] });
@@ -52,7 +52,7 @@ test('a save returns the line for the next save', async () => {
 });
 
 test('a save with a stale version is refused (P4)', async () => {
-  const { writer, read } = await bench();
+  const { writer, read } = await harness();
   const stale = await read();
   await saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [entryOf('k')] });
   await expect(saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [] })).rejects.toBeInstanceOf(LedgerConflict);
@@ -60,7 +60,7 @@ test('a save with a stale version is refused (P4)', async () => {
 });
 
 test('a save with an older fence is refused (I9, R1.88)', async () => {
-  const { memory, writer, read } = await bench();
+  const { memory, writer, read } = await harness();
   const before = await read();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { fence: 2 } }, present);
   await expect(saveLedgerLine(writer, scope, tenure(1), 'one', before, { entries: [entryOf('k')] })).rejects.toBeInstanceOf(LedgerConflict);
@@ -68,7 +68,7 @@ test('a save with an older fence is refused (I9, R1.88)', async () => {
 });
 
 test('a recreated line has a new version', async () => {
-  const { writer, make, read } = await bench();
+  const { writer, make, read } = await harness();
   const before = await read();
   await removeLedgerLine(writer, scope, tenure(1), before);
   await make();
@@ -76,7 +76,7 @@ test('a recreated line has a new version', async () => {
 });
 
 test('a line is removed only as it was read', async () => {
-  const { writer, read } = await bench();
+  const { writer, read } = await harness();
   const stale = await read();
   await saveLedgerLine(writer, scope, tenure(1), 'one', stale, { entries: [entryOf('k')] });
   await removeLedgerLine(writer, scope, tenure(1), stale);
@@ -84,7 +84,7 @@ test('a line is removed only as it was read', async () => {
 });
 
 test('an item of a newer format is refused, never taken for "nothing managed" (R1.83)', async () => {
-  const { memory, read } = await bench();
+  const { memory, read } = await harness();
   await memory.table.write(ledgerKey(scope, 'a'), { set: { format: 2 } }, present);
   await expect(read()).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
   await expect(readLedger(memory.table, scope)).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
@@ -92,23 +92,23 @@ test('an item of a newer format is refused, never taken for "nothing managed" (R
 
 describe.each<Effect>(['done', 'never'])('with a lost response (%s)', (effect) => {
   test('a create, a save and a removal are recognised (P4)', async () => {
-    const { memory, writer, make, read } = await bench();
+    const { memory, writer, make, read } = await harness();
     await removeLedgerLine(writer, scope, tenure(1), await read());
-    memory.faults.loseAnswer(ledgerLine, effect);
+    memory.faults.loseResponse(ledgerLine, effect);
     await make('three', 3);
     expect(await read()).toMatchObject({ lastRun: 'three', fence: 3 });
-    memory.faults.loseAnswer(ledgerLine, effect);
+    memory.faults.loseResponse(ledgerLine, effect);
     const saved = await saveLedgerLine(writer, scope, tenure(3), 'three', await read(), { entries: [entryOf('k')] });
     expect(await read()).toEqual(saved);
-    memory.faults.loseAnswer(ledgerLine, effect);
+    memory.faults.loseResponse(ledgerLine, effect);
     await removeLedgerLine(writer, scope, tenure(3), saved);
     expect(await readLedgerLine(memory.table, scope, 'a')).toBeUndefined();
   });
 
   test('a save is recognized by its version even after fencing', async () => {
-    const { memory, writer, read } = await bench();
+    const { memory, writer, read } = await harness();
     const before = await read();
-    memory.faults.loseAnswer(ledgerLine, effect);
+    memory.faults.loseResponse(ledgerLine, effect);
     memory.faults.before(
       (call) => call.op === 'get',
       () => write(writer, ledgerKey(scope, 'a'), { set: { fence: effect === 'done' ? 2 : 1 } }, present),

@@ -1,4 +1,4 @@
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import { listed, quoted } from '../../errors/quoted.ts';
 import type { Actor, NewOverride } from './override.ts';
@@ -12,7 +12,7 @@ const adoptionTtlMs = 24 * 3_600_000;
  * @param at when the command was given (ISO 8601).
  * @throws LockkeeperError USAGE if an acceptance lacks a reason or a future end time.
  */
-export function overrideForLineCommand({ verb, line, until, reason }: Said, by: Actor, at: string): NewOverride | undefined {
+export function overrideForLineCommand({ verb, line, until, reason }: LineCommandRequest, by: Actor, at: string): NewOverride | undefined {
   // `confirmStep` builds confirmations, because they are bound to the instructions that the run showed.
   if (verb === 'reconcile' || verb === 'recreate' || verb === 'confirm') return undefined;
   if (verb === 'adopt') return { kind: 'lift', line, by, at, until: new Date(Date.parse(at) + adoptionTtlMs).toISOString() };

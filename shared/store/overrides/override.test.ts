@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { openWorkbench, repository, scopeOf } from '../../../test/support/ports/workbench.ts';
+import { createHarness, repository, scopeOf } from '../../../test/support/harness/harness.ts';
 import { authorizeActor } from '../../approvals/authorize.ts';
 import { policyOf } from '../../policy/policy.ts';
 import { overrideKey } from '../../table/keys.ts';
@@ -15,43 +15,43 @@ const lift: NewOverride = { kind: 'lift', line: 'a', by: kim, at };
 
 describe('an override', () => {
   test('is stored despite a lost response', async () => {
-    const bench = openWorkbench();
-    bench.memory.faults.loseAnswer((call) => call.op === 'write' && call.key.sk === 'LIFT#a', 'done', 1);
-    await writeOverride(bench.world(), scope, 'start-1', lift);
-    expect(await readOverride(bench.memory.table, scope, 'lift', 'a')).toMatchObject(lift);
+    const harness = createHarness();
+    harness.memory.faults.loseResponse((call) => call.op === 'write' && call.key.sk === 'LIFT#a', 'done', 1);
+    await writeOverride(harness.world(), scope, 'start-1', lift);
+    expect(await readOverride(harness.memory.table, scope, 'lift', 'a')).toMatchObject(lift);
   });
 
   test('is replaced by a newer one, but not by a delayed older one', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const later: NewOverride = { ...lift, at: '2026-01-02T00:00:00.000Z', by: { name: 'ada', through: 'github' } };
-    await writeOverride(bench.world(), scope, 'start-2', later);
-    await writeOverride(bench.world(), scope, 'start-1', lift);
-    expect(await readOverride(bench.memory.table, scope, 'lift', 'a')).toMatchObject(later);
+    await writeOverride(harness.world(), scope, 'start-2', later);
+    await writeOverride(harness.world(), scope, 'start-1', lift);
+    expect(await readOverride(harness.memory.table, scope, 'lift', 'a')).toMatchObject(later);
   });
 
   test('is not revived by a duplicate once consumed (I10)', async () => {
-    const bench = openWorkbench();
-    await writeOverride(bench.world(), scope, 'start-1', lift);
-    const found = (await readOverride(bench.memory.table, scope, 'lift', 'a')) as Override;
-    await consumeOverride(bench.world(), scope, 'run-1', found);
-    await writeOverride(bench.world(), scope, 'start-1', lift);
-    const again = (await readOverride(bench.memory.table, scope, 'lift', 'a')) as Override;
+    const harness = createHarness();
+    await writeOverride(harness.world(), scope, 'start-1', lift);
+    const found = (await readOverride(harness.memory.table, scope, 'lift', 'a')) as Override;
+    await consumeOverride(harness.world(), scope, 'run-1', found);
+    await writeOverride(harness.world(), scope, 'start-1', lift);
+    const again = (await readOverride(harness.memory.table, scope, 'lift', 'a')) as Override;
     expect([isUnused(again, 'run-1'), isUnused(again, 'run-2')]).toEqual([true, false]);
   });
 
   test('is not consumed by a run acting on its predecessor', async () => {
-    const bench = openWorkbench();
-    await writeOverride(bench.world(), scope, 'start-1', lift);
-    const found = (await readOverride(bench.memory.table, scope, 'lift', 'a')) as Override;
-    await writeOverride(bench.world(), scope, 'start-2', { ...lift, at: '2026-01-02T00:00:00.000Z' });
-    await consumeOverride(bench.world(), scope, 'run-1', found);
-    expect(isUnused((await readOverride(bench.memory.table, scope, 'lift', 'a')) as Override, 'run-2')).toBe(true);
+    const harness = createHarness();
+    await writeOverride(harness.world(), scope, 'start-1', lift);
+    const found = (await readOverride(harness.memory.table, scope, 'lift', 'a')) as Override;
+    await writeOverride(harness.world(), scope, 'start-2', { ...lift, at: '2026-01-02T00:00:00.000Z' });
+    await consumeOverride(harness.world(), scope, 'run-1', found);
+    expect(isUnused((await readOverride(harness.memory.table, scope, 'lift', 'a')) as Override, 'run-2')).toBe(true);
   });
 
   test('in a newer format is refused', async () => {
-    const bench = openWorkbench();
-    await bench.memory.table.write(overrideKey(scope, 'accept', 'a'), { put: { format: 2 } }, { is: 'absent' });
-    await expect(readOverride(bench.memory.table, scope, 'accept', 'a')).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
+    const harness = createHarness();
+    await harness.memory.table.write(overrideKey(scope, 'accept', 'a'), { put: { format: 2 } }, { is: 'absent' });
+    await expect(readOverride(harness.memory.table, scope, 'accept', 'a')).rejects.toMatchObject({ code: 'RECEIPT_VERSION' });
   });
 
   test('expires conservatively under clock skew [MUT-23]', () => {
@@ -87,19 +87,19 @@ describe('an adoption override', () => {
   });
 
   test('given later wins despite a slow clock', async () => {
-    const bench = openWorkbench();
-    await recordOverrideForRun(bench.world(), scope, 'start-1', 'run-1', { ...lift, at: '2026-01-02T00:00:00.000Z' });
-    await recordOverrideForRun(bench.world(), scope, 'start-2', 'run-2', lift);
-    expect(await readOverride(bench.memory.table, scope, 'lift', 'a')).toMatchObject({ for: 'run-2' });
+    const harness = createHarness();
+    await recordOverrideForRun(harness.world(), scope, 'start-1', 'run-1', { ...lift, at: '2026-01-02T00:00:00.000Z' });
+    await recordOverrideForRun(harness.world(), scope, 'start-2', 'run-2', lift);
+    expect(await readOverride(harness.memory.table, scope, 'lift', 'a')).toMatchObject({ for: 'run-2' });
   });
 
   test('is not overwritten by a duplicate of an older one (I10)', async () => {
-    const bench = openWorkbench();
-    bench.pull(7, 'one', []);
-    const first = await bench.command({ commit: 'one', start: 'start-1', options: { busy: 'fail', adopt: 'a' } });
-    await recordOverrideForRun(bench.world(), scope, 'start-2', 'run-2', lift);
-    await recordOverrideForRun(bench.world(), scope, 'start-1', first, { ...lift, at: '2026-01-02T00:00:00.000Z' });
-    expect(await readOverride(bench.memory.table, scope, 'lift', 'a')).toMatchObject({ for: 'run-2' });
+    const harness = createHarness();
+    harness.pull(7, 'one', []);
+    const first = await harness.command({ commit: 'one', start: 'start-1', options: { busy: 'fail', adopt: 'a' } });
+    await recordOverrideForRun(harness.world(), scope, 'start-2', 'run-2', lift);
+    await recordOverrideForRun(harness.world(), scope, 'start-1', first, { ...lift, at: '2026-01-02T00:00:00.000Z' });
+    expect(await readOverride(harness.memory.table, scope, 'lift', 'a')).toMatchObject({ for: 'run-2' });
   });
 });
 
@@ -139,7 +139,7 @@ describe('permission to override', () => {
     environments: { production: { approvers: [{ github: 'ada', aws: principal }, { github: 'robot' }] }, live: { protected: true } },
   });
   const judged = (by: Parameters<typeof authorizeActor>[1], environments: readonly string[], stack: 'embedded' | 'deployed' = 'deployed') => {
-    const bench = openWorkbench(stack);
+    const harness = createHarness(stack);
     for (const [login, permission] of [
       ['ada', 'read'],
       ['bob', 'write'],
@@ -147,9 +147,9 @@ describe('permission to override', () => {
       ['eve', 'triage'],
       ['robot', 'admin'],
     ] as const)
-      bench.code.people.set(login, permission);
-    bench.code.bots.add('robot');
-    return authorizeActor(bench.world(), by, { repository, policy, environments });
+      harness.code.people.set(login, permission);
+    harness.code.bots.add('robot');
+    return authorizeActor(harness.world(), by, { repository, policy, environments });
   };
   const through = (name: string) => ({ name, through: 'github' }) as const;
 

@@ -12,7 +12,7 @@ const at = { path: '71/main/preview/pr-7', scope: '71#main#preview#pr-7' };
 const latest = latestKey(at.path);
 const receiptOf = (run: string, round = 1): Receipt => ({ ...reportOf({ run, round }), fence: 1, ledger: [], history: [] });
 
-function bench() {
+function harness() {
   const memory = memoryTable();
   const bucket = memoryObjects();
   const clock = manualClock();
@@ -24,7 +24,7 @@ function bench() {
 
 describe('the chain of receipts (P5, I6)', () => {
   test("starts with a null link, and each receipt names its predecessor's digest (R1.3)", async () => {
-    const { store, links, bucket } = bench();
+    const { store, links, bucket } = harness();
     expect(await store('one')).toBe('stored');
     expect(await store('two')).toBe('stored');
     const [first] = bucket.bodies(latest);
@@ -35,7 +35,7 @@ describe('the chain of receipts (P5, I6)', () => {
   });
 
   test('has one link a round, however often it is stored', async () => {
-    const { store, links } = bench();
+    const { store, links } = harness();
     await store('one');
     await store('one');
     await store('one', 2);
@@ -43,7 +43,7 @@ describe('the chain of receipts (P5, I6)', () => {
   });
 
   test('a run has its own object for each round, written once and without a link (R1.73)', async () => {
-    const { store, bucket } = bench();
+    const { store, bucket } = harness();
     await store('one');
     await store('one');
     await store('one', 2);
@@ -52,7 +52,7 @@ describe('the chain of receipts (P5, I6)', () => {
   });
 
   test('relinks after a conflict while the lease is held', async () => {
-    const { store, hold, bucket, links } = bench();
+    const { store, hold, bucket, links } = harness();
     await hold('two');
     bucket.faults.before(
       (call) => call.op === 'put' && call.key === latest,
@@ -66,7 +66,7 @@ describe('the chain of receipts (P5, I6)', () => {
   });
 
   test('stops after a conflict once the lease is lost (R1.64)', async () => {
-    const { store, hold, bucket, links } = bench();
+    const { store, hold, bucket, links } = harness();
     await hold('three');
     bucket.faults.before(
       (call) => call.op === 'put' && call.key === latest,
@@ -79,14 +79,14 @@ describe('the chain of receipts (P5, I6)', () => {
   });
 
   test("a delayed worker cannot overwrite a newer holder's receipt (I9, P5)", async () => {
-    const { world, store, links } = bench();
+    const { world, store, links } = harness();
     await storeReceipt(world, at, { ...receiptOf('two'), fence: 2 });
     expect(await store('one')).toBe('lost');
     expect(links().map((link) => link.run)).toEqual(['two']);
   });
 
   test('stops after a conflict once the lease has expired', async () => {
-    const { store, hold, bucket, clock } = bench();
+    const { store, hold, bucket, clock } = harness();
     await hold('two');
     clock.advance(900_001);
     bucket.faults.before(
@@ -97,8 +97,8 @@ describe('the chain of receipts (P5, I6)', () => {
   });
 
   test('a retry recognizes a put whose response was lost', async () => {
-    const { store, bucket, links } = bench();
-    bucket.faults.loseAnswer((call) => call.op === 'put' && call.key === latest);
+    const { store, bucket, links } = harness();
+    bucket.faults.loseResponse((call) => call.op === 'put' && call.key === latest);
     await expect(store('one')).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
     expect(await store('one')).toBe('stored');
     expect(links()).toEqual([{ run: 'one', previous: null }]);
@@ -114,7 +114,7 @@ describe('a stored receipt that cannot be read is an error, never "nothing manag
     ['a link to what is no digest', 'RECEIPT_CORRUPT', JSON.stringify({ ...receiptOf('one'), previous: 1 })],
     ['a newer format', 'RECEIPT_VERSION', JSON.stringify({ ...receiptOf('one'), format: 2 })],
   ] as const)('%s', async (_what, code, body) => {
-    const { store, bucket } = bench();
+    const { store, bucket } = harness();
     expect(() => parseReceipt(body)).toThrow(expect.objectContaining({ code }));
     bucket.plant(latest, body);
     await expect(store('one')).rejects.toMatchObject({ code });

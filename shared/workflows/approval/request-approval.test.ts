@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Fate } from '../../../test/support/ports/mortal.ts';
-import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
+import type { PortFault } from '../../../test/support/faults/injector.ts';
+import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
 import type { Run } from '../../model/run/run.ts';
 import { findOpenApprovalRequests } from '../../store/approvals/approval-request.ts';
 
@@ -9,18 +9,18 @@ const gated = [
   { id: 'b', things: { y: 'clear' } },
 ];
 
-function bench(): Workbench {
-  const opened = openWorkbench();
+function harness(): Harness {
+  const opened = createHarness();
   opened.secrets.set('DSN', 'canary-dsn-9d1c');
   return opened;
 }
 
-const comments = (on: Workbench): string[] => [...on.code.comments.values()].map((comment) => JSON.stringify(comment));
+const comments = (on: Harness): string[] => [...on.code.comments.values()].map((comment) => JSON.stringify(comment));
 const digestOf = (run: Run): string => run.question?.digest ?? 'no question';
 
 describe('requesting approval', () => {
   test('stores the displayed changes, digest and expiry', async () => {
-    const on = bench();
+    const on = harness();
     const run = await on.release(7, 'one', gated);
     expect(await on.report(run.id)).toMatchObject({
       status: 'awaiting',
@@ -33,7 +33,7 @@ describe('requesting approval', () => {
   });
 
   test('comments on the pull request without exposing or storing secrets (I1)', async () => {
-    const on = bench();
+    const on = harness();
     const run = await on.release(7, 'one', gated);
     expect(comments(on)).toEqual([expect.stringContaining(digestOf(run))]);
     const own = [...on.code.checks.values()].filter(({ name }) => !name.endsWith(' after merge'));
@@ -43,14 +43,14 @@ describe('requesting approval', () => {
   });
 
   test('reports the number of managed resources', async () => {
-    const on = bench();
+    const on = harness();
     await on.release(7, 'one', [{ id: 'b', things: { y: 'clear' } }]);
     const run = await on.release(7, 'two', gated);
     expect(await on.report(run.id)).toMatchObject({ status: 'awaiting', managed: 1 });
   });
 
   test('is skipped for a refused plan, which still reports managed resources', async () => {
-    const on = bench();
+    const on = harness();
     await on.release(7, 'one', [{ id: 'b', things: { y: 'clear' } }]);
     const run = await on.release(7, 'two', [...gated, { id: 'c', things: { z: { secret: 'env://NOWHERE' } } }]);
     expect(await on.report(run.id)).toMatchObject({ status: 'failed', managed: 1 });
@@ -60,16 +60,16 @@ describe('requesting approval', () => {
 
 /** Counts the calls from the webhook until the run awaits approval. */
 async function callsUntilAsked(): Promise<number> {
-  const on = bench();
+  const on = harness();
   await on.release(7, 'one', gated);
   return on.fates.calls.length;
 }
 
-describe.each<Fate>(['before', 'after', 'lost', 'unsent'])('a fault (%s) at any call while requesting approval', (fate) => {
+describe.each<PortFault>(['before', 'after', 'lost', 'unsent'])('a fault (%s) at any call while requesting approval', (fate) => {
   test('leaves one open request and one comment', async () => {
     const calls = await callsUntilAsked();
     for (let nth = 0; nth < calls; nth += 1) {
-      const on = bench();
+      const on = harness();
       on.pull(7, 'one', gated);
       on.fates.plan(nth, fate);
       const id = await on.event('opened', 7, 'one');

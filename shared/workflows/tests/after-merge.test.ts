@@ -1,28 +1,28 @@
 import { expect, test, vi } from 'vitest';
-import { putPolicy } from '../../../test/support/ports/people.ts';
-import { commitOf, mona, openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { putPolicy } from '../../../test/support/harness/approvals.ts';
+import { commitOf, createHarness, type Harness, mona } from '../../../test/support/harness/harness.ts';
 
 const canary = 'c4nary-of-a-secret-that-nobody-opens';
 
 /** An installation with read-only credentials and no preview environments. */
-function bench(production: object = { read_credentials: { EXAMPLE_TOKEN: 'READ_TOKEN' } }): { made: Workbench; asked: () => string[] } {
-  const made = openWorkbench('deployed');
+function harness(production: object = { read_credentials: { EXAMPLE_TOKEN: 'READ_TOKEN' } }): { made: Harness; asked: () => string[] } {
+  const made = createHarness('deployed');
   putPolicy(made, JSON.stringify({ version: 1, events: { pull_request: [] }, environments: { production } }));
   made.secrets.set('READ_TOKEN', 'token-that-can-only-read').set('CANARY', canary);
   const spied = vi.spyOn(made.secrets, 'get');
   return { made, asked: () => [...new Set(spied.mock.calls.map(([name]) => name))] };
 }
 
-async function opened(made: Workbench, changes: readonly object[], more: object = {}): Promise<void> {
+async function opened(made: Harness, changes: readonly object[], more: object = {}): Promise<void> {
   made.pull(7, 'one', changes, more);
   await made.event('opened', 7, 'one');
   await made.quiet();
 }
 
-const checkOf = (made: Workbench, name = 'lockkeeper / production after merge') => made.code.checks.get(`${commitOf('one')} ${name}`);
+const checkOf = (made: Harness, name = 'lockkeeper / production after merge') => made.code.checks.get(`${commitOf('one')} ${name}`);
 
 test('the after-merge preview uses read-only credentials and reads no secrets (I1, I4)', async () => {
-  const { made, asked } = bench();
+  const { made, asked } = harness();
   await opened(made, [
     { id: 'a', things: { x: '1' } },
     { id: 'b', things: { y: { secret: 'env://CANARY' } } },
@@ -39,7 +39,7 @@ test('the after-merge preview uses read-only credentials and reads no secrets (I
 });
 
 test('a line without a read-only credential is not planned', async () => {
-  const { made, asked } = bench({ plan_on_pull_request: true });
+  const { made, asked } = harness({ plan_on_pull_request: true });
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
   expect(asked()).toEqual([]);
   expect(made.provider.calls).toEqual([]);
@@ -47,7 +47,7 @@ test('a line without a read-only credential is not planned', async () => {
 });
 
 test('a pull request into another branch gets no after-merge preview', async () => {
-  const { made } = bench();
+  const { made } = harness();
   made.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const pull = made.code.pulls.get(7);
   if (pull) made.code.pulls.set(7, { ...pull, base: 'develop' });
@@ -58,7 +58,7 @@ test('a pull request into another branch gets no after-merge preview', async () 
 });
 
 test('retargeting to the default branch starts only the after-merge preview', async () => {
-  const { made } = bench();
+  const { made } = harness();
   made.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const pull = made.code.pulls.get(7) as NonNullable<ReturnType<typeof made.code.pulls.get>>;
   made.code.pulls.set(7, { ...pull, base: 'develop' });
@@ -76,7 +76,7 @@ test('retargeting to the default branch starts only the after-merge preview', as
 });
 
 test('lines are listed without a run until policy allows planning them (I1, I4)', async () => {
-  const { made, asked } = bench({});
+  const { made, asked } = harness({});
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
   const later = checkOf(made);
   expect(later).toMatchObject({ conclusion: 'neutral', title: '1 line planned after merge', actions: [] });
@@ -93,13 +93,13 @@ test('lines are listed without a run until policy allows planning them (I1, I4)'
 });
 
 test('a missing or invalid plan file gets no after-merge preview', async () => {
-  const { made } = bench({});
+  const { made } = harness({});
   await opened(made, [{ id: 'a', things: { x: { from: 'nowhere.id' } } }]);
   expect([...made.code.checks.keys()]).toEqual([]);
 });
 
 test('the preview uses the policy of the default branch', async () => {
-  const { made, asked } = bench({});
+  const { made, asked } = harness({});
   const policy = { version: 1, environments: { production: { read_credentials: { EXAMPLE_TOKEN: 'CANARY' } } } };
   made.code.commit(commitOf('one'), 'lockkeeper.yaml', JSON.stringify(policy));
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
@@ -107,7 +107,7 @@ test('the preview uses the policy of the default branch', async () => {
 });
 
 test('the preview takes no lease and stores nothing that could be approved (I4, I7)', async () => {
-  const { made } = bench();
+  const { made } = harness();
   made.provider.edit('x', 'theirs');
   await opened(made, [{ id: 'a', things: { x: '1' } }]);
   const items = made.memory.items().map(({ pk, sk }) => `${pk} ${sk}`);

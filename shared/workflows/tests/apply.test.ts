@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { disagreements } from '../../../test/support/ports/agreement.ts';
-import { openWorkbench, type Picker, scopeOf } from '../../../test/support/ports/workbench.ts';
+import { createHarness, type Picker, scopeOf } from '../../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { readHead } from '../../store/ledger/head.ts';
 
 const chain = [
@@ -26,31 +26,31 @@ function shuffled(seed: number): Picker {
 
 describe('a pull request', () => {
   test('is applied in dependency order (R1.21, R1.33)', async () => {
-    const bench = openWorkbench();
-    const run = await bench.release(7, 'one', chain);
+    const harness = createHarness();
+    const run = await harness.release(7, 'one', chain);
     expect(run).toMatchObject({ kind: 'apply', phase: 'done', outcome: 'complete' });
-    expect(await bench.statuses(run.id)).toEqual({ a: 'applied', b: 'applied', c: 'applied' });
-    expect(bench.provider.writes.map((one) => one.name)).toEqual(['a', 'b', 'c']);
-    expect(bench.provider.find('c')?.value).toBe(`token-of-${bench.provider.find('b')?.id}`);
-    expect(disagreements(bench)).toEqual([]);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'applied', b: 'applied', c: 'applied' });
+    expect(harness.provider.writes.map((one) => one.name)).toEqual(['a', 'b', 'c']);
+    expect(harness.provider.find('c')?.value).toBe(`token-of-${harness.provider.find('b')?.id}`);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('makes no provider writes when applied again (I3, R1.51)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', chain);
-    const writes = bench.provider.writes.length;
-    const again = await bench.release(7, 'two', chain);
-    expect(await bench.statuses(again.id)).toEqual({ a: 'unchanged', b: 'unchanged', c: 'unchanged' });
-    expect(bench.provider.writes.length).toBe(writes);
+    const harness = createHarness();
+    await harness.release(7, 'one', chain);
+    const writes = harness.provider.writes.length;
+    const again = await harness.release(7, 'two', chain);
+    expect(await harness.statuses(again.id)).toEqual({ a: 'unchanged', b: 'unchanged', c: 'unchanged' });
+    expect(harness.provider.writes.length).toBe(writes);
   });
 
   test('updates only the changed resources', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', [{ id: 'a', things: { x: '1', y: '1' } }]);
-    const run = await bench.release(7, 'two', [{ id: 'a', things: { x: '1', y: '2' } }]);
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
-    expect(bench.provider.writes.slice(2)).toEqual([expect.objectContaining({ method: 'PATCH', name: 'y' })]);
-    const [line] = (await bench.report(run.id)).lines;
+    const harness = createHarness();
+    await harness.release(7, 'one', [{ id: 'a', things: { x: '1', y: '1' } }]);
+    const run = await harness.release(7, 'two', [{ id: 'a', things: { x: '1', y: '2' } }]);
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
+    expect(harness.provider.writes.slice(2)).toEqual([expect.objectContaining({ method: 'PATCH', name: 'y' })]);
+    const [line] = (await harness.report(run.id)).lines;
     expect(line?.changes.map(({ key, kind }) => [key, kind])).toEqual([
       ['thing:x', 'unchanged'],
       ['thing:y', 'update'],
@@ -58,19 +58,19 @@ describe('a pull request', () => {
   });
 
   test('records its commit and last finalized run (R1.63)', async () => {
-    const bench = openWorkbench();
-    const run = await bench.release(7, 'one', chain);
-    const head = await readHead(bench.memory.table, scopeOf(7));
+    const harness = createHarness();
+    const run = await harness.release(7, 'one', chain);
+    const head = await readHead(harness.memory.table, scopeOf(7));
     expect(head?.history.map((one) => one.sha)).toEqual([run.commit]);
     expect(head?.settled).toEqual({ run: run.id, fence: 1 });
   });
 
   test('shows one comment and one check per commit, updated in place', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', chain);
-    await bench.release(7, 'two', chain);
-    expect(bench.code.comments.size).toBe(1);
-    const own = [...bench.code.checks.values()].filter(({ name }) => name === 'lockkeeper / preview');
+    const harness = createHarness();
+    await harness.release(7, 'one', chain);
+    await harness.release(7, 'two', chain);
+    expect(harness.code.comments.size).toBe(1);
+    const own = [...harness.code.checks.values()].filter(({ name }) => name === 'lockkeeper / preview');
     expect(own.map((check) => [check.status, check.conclusion])).toEqual([
       ['completed', 'success'],
       ['completed', 'success'],
@@ -78,99 +78,99 @@ describe('a pull request', () => {
   });
 
   test('with no lines completes', async () => {
-    const bench = openWorkbench();
-    expect((await bench.release(7, 'one', [])).outcome).toBe('complete');
-    expect(disagreements(bench)).toEqual([]);
+    const harness = createHarness();
+    expect((await harness.release(7, 'one', [])).outcome).toBe('complete');
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('with an invalid plan fails before using a lease, secret or scope item (R1.42)', async () => {
-    const bench = openWorkbench();
-    const run = await bench.release(7, 'one', [{ id: 'a', op: 'thingies' }]);
+    const harness = createHarness();
+    const run = await harness.release(7, 'one', [{ id: 'a', op: 'thingies' }]);
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'OP_UNKNOWN' } });
-    expect(bench.memory.items().filter((item) => item.pk.startsWith('SCOPE#') && item.sk !== 'SURFACE')).toEqual([]);
+    expect(harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') && item.sk !== 'SURFACE')).toEqual([]);
   });
 });
 
 describe('lines run by dependency, in whatever order the queue delivers', () => {
   test.each(Array.from({ length: 20 }, (_, seed) => seed))('a diamond, shuffled %i', async (seed) => {
-    const bench = openWorkbench();
-    bench.pull(7, 'one', diamond);
-    const id = await bench.event('opened', 7, 'one');
-    await bench.quiet(shuffled(seed));
-    expect((await bench.run(id)).outcome).toBe('complete');
-    const order = bench.provider.writes.map((one) => one.name);
+    const harness = createHarness();
+    harness.pull(7, 'one', diamond);
+    const id = await harness.event('opened', 7, 'one');
+    await harness.quiet(shuffled(seed));
+    expect((await harness.run(id)).outcome).toBe('complete');
+    const order = harness.provider.writes.map((one) => one.name);
     expect([order[0], order[3]]).toEqual(['top', 'bottom']);
-    expect(disagreements(bench)).toEqual([]);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('200 independent lines are queued at once', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const lines = Array.from({ length: 200 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: '1' } }));
-    const run = await bench.release(7, 'one', lines);
+    const run = await harness.release(7, 'one', lines);
     expect(run.outcome).toBe('complete');
-    expect(bench.queues.sent.filter((one) => one.queue === 'lines')).toHaveLength(200);
-    expect(bench.provider.names()).toHaveLength(200);
+    expect(harness.queues.sent.filter((one) => one.queue === 'lines')).toHaveLength(200);
+    expect(harness.provider.names()).toHaveLength(200);
   });
 
   test('a chain of forty, each queued by the one before it', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const lines = Array.from({ length: 40 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: at === 0 ? '1' : { from: `l${at - 1}.id` } } }));
-    expect((await bench.release(7, 'one', lines)).outcome).toBe('complete');
-    expect(bench.provider.writes.map((one) => one.name)).toEqual(lines.map((_, at) => `t${at}`));
+    expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
+    expect(harness.provider.writes.map((one) => one.name)).toEqual(lines.map((_, at) => `t${at}`));
   });
 });
 
 describe('every message may arrive twice (I10)', () => {
   test.each(Array.from({ length: 10 }, (_, seed) => seed))('each one delivered again at once, shuffled %i', async (seed) => {
-    const bench = openWorkbench();
-    bench.pull(7, 'one', diamond);
-    const id = await bench.event('opened', 7, 'one');
+    const harness = createHarness();
+    harness.pull(7, 'one', diamond);
+    const id = await harness.event('opened', 7, 'one');
     const pick = shuffled(seed);
-    for (let next = bench.queues.nextAt(); next !== undefined; next = bench.queues.nextAt()) {
-      if (next > bench.clock.now()) bench.clock.set(next);
-      const ready = bench.queues.waiting().filter((one) => one.at <= bench.clock.now()).length;
-      const message = bench.queues.takeAt(pick(ready));
+    for (let next = harness.queues.nextAt(); next !== undefined; next = harness.queues.nextAt()) {
+      if (next > harness.clock.now()) harness.clock.set(next);
+      const ready = harness.queues.waiting().filter((one) => one.at <= harness.clock.now()).length;
+      const message = harness.queues.takeAt(pick(ready));
       if (!message) break;
-      await Promise.all([bench.deliver(message), bench.deliver({ ...message })]);
-      if (bench.queues.sent.length > 2_000) throw new Error('duplicates breed messages without end');
+      await Promise.all([harness.deliver(message), harness.deliver({ ...message })]);
+      if (harness.queues.sent.length > 2_000) throw new Error('duplicates breed messages without end');
     }
-    expect((await bench.run(id)).outcome).toBe('complete');
-    expect(bench.provider.writes).toHaveLength(4);
-    expect(disagreements(bench)).toEqual([]);
+    expect((await harness.run(id)).outcome).toBe('complete');
+    expect(harness.provider.writes).toHaveLength(4);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('every message ever sent, replayed when all is done, changes nothing', async () => {
-    const bench = openWorkbench();
-    const run = await bench.release(7, 'one', chain);
-    const items = bench.memory.items();
-    const writes = bench.provider.writes.length;
-    for (const message of bench.queues.sent) bench.queues.deliver(message);
-    await bench.quiet();
-    expect(bench.memory.items()).toEqual(items);
-    expect(bench.provider.writes.length).toBe(writes);
-    expect((await bench.run(run.id)).outcome).toBe('complete');
+    const harness = createHarness();
+    const run = await harness.release(7, 'one', chain);
+    const items = harness.memory.items();
+    const writes = harness.provider.writes.length;
+    for (const message of harness.queues.sent) harness.queues.deliver(message);
+    await harness.quiet();
+    expect(harness.memory.items()).toEqual(items);
+    expect(harness.provider.writes.length).toBe(writes);
+    expect((await harness.run(run.id)).outcome).toBe('complete');
   });
 });
 
 test('a plan writes nothing to a provider and nothing of the scope (I4, R1.41)', async () => {
-  const bench = openWorkbench();
-  await bench.release(7, 'one', chain);
-  const before = bench.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
-  const writes = bench.provider.writes.length;
-  bench.pull(7, 'two', [...chain.slice(0, 2), { id: 'd', things: { d: { from: 'a.id' } } }]);
-  const { commit } = await bench.run(await bench.command({ commit: 'two', intent: 'plan', scope: 'pr-7', pullRequest: 7 }));
-  await bench.quiet();
+  const harness = createHarness();
+  await harness.release(7, 'one', chain);
+  const before = harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'));
+  const writes = harness.provider.writes.length;
+  harness.pull(7, 'two', [...chain.slice(0, 2), { id: 'd', things: { d: { from: 'a.id' } } }]);
+  const { commit } = await harness.run(await harness.command({ commit: 'two', intent: 'plan', scope: 'pr-7', pullRequest: 7 }));
+  await harness.quiet();
   expect(commit).toBeDefined();
-  const plans = bench.bucket.keys().filter((key) => key.startsWith('runs/'));
-  expect(JSON.parse(bench.bucket.bodies(plans.at(-1) as string)[0] as string)).toMatchObject({ kind: 'plan', status: 'complete' });
-  expect(bench.provider.writes.length).toBe(writes);
-  expect(bench.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'))).toEqual(before);
+  const plans = harness.bucket.keys().filter((key) => key.startsWith('runs/'));
+  expect(JSON.parse(harness.bucket.bodies(plans.at(-1) as string)[0] as string)).toMatchObject({ kind: 'plan', status: 'complete' });
+  expect(harness.provider.writes.length).toBe(writes);
+  expect(harness.memory.items().filter((item) => item.pk.startsWith('SCOPE#') || item.pk.startsWith('CLAIM#'))).toEqual(before);
 });
 
 test('a run with a production line requests approval before taking the lease (I7, R1.25, R1.26)', async () => {
-  const bench = openWorkbench();
-  const run = await bench.release(7, 'one', [...chain, { id: 'p', things: { p: '1' }, environment: 'production' }]);
+  const harness = createHarness();
+  const run = await harness.release(7, 'one', [...chain, { id: 'p', things: { p: '1' }, environment: 'production' }]);
   expect(run).toMatchObject({ phase: 'awaiting', gated: true });
-  expect(bench.provider.writes).toEqual([]);
-  expect(bench.memory.items().some((item) => item.sk === 'LEASE')).toBe(false);
+  expect(harness.provider.writes).toEqual([]);
+  expect(harness.memory.items().some((item) => item.sk === 'LEASE')).toBe(false);
 });

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import { disagreements } from '../../../test/support/ports/agreement.ts';
-import { deliverUntil } from '../../../test/support/ports/deliver-until.ts';
-import { mayFail, rest, sweepFaults } from '../../../test/support/ports/fault-sweep.ts';
-import { Died } from '../../../test/support/ports/mortal.ts';
-import type { Workbench } from '../../../test/support/ports/workbench.ts';
+import { Died } from '../../../test/support/faults/injector.ts';
+import { deliverUntil } from '../../../test/support/harness/deliver-until.ts';
+import { mayFail, runUntilIdle, sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
+import type { Harness } from '../../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { cancelRun } from '../../lifecycle/control/cancel.ts';
 import { ResponseLost } from '../../ports/table.ts';
 
@@ -15,9 +15,9 @@ const changes = [
 ];
 
 /** Cancels the run, retrying after a crash or lost response. */
-async function cancelled(bench: Workbench, id: string): Promise<void> {
-  const run = await bench.run(id);
-  const cancel = () => cancelRun(bench.world(), run, { name: 'kim' });
+async function cancelled(harness: Harness, id: string): Promise<void> {
+  const run = await harness.run(id);
+  const cancel = () => cancelRun(harness.world(), run, { name: 'kim' });
   await cancel().catch((error: unknown) => {
     if (!(error instanceof Died || error instanceof ResponseLost || mayBeStore(error))) throw error;
     return cancel();
@@ -27,48 +27,48 @@ async function cancelled(bench: Workbench, id: string): Promise<void> {
 const mayBeStore = (error: unknown): boolean => (error as { problem?: { code?: string } }).problem?.code === 'STORE_UNREACHABLE';
 
 /** Delivers messages until the second line is polling its provider. */
-async function untilMaking(bench: Workbench): Promise<void> {
-  const isMade = () => bench.provider.writes.some(({ method, name }) => method === 'POST' && name === 'b');
+async function untilMaking(harness: Harness): Promise<void> {
+  const isMade = () => harness.provider.writes.some(({ method, name }) => method === 'POST' && name === 'b');
   for (let times = 0; times < 4 && !isMade(); times += 1) {
-    await deliverUntil(bench, isMade);
-    if (!isMade()) await bench.sweep();
+    await deliverUntil(harness, isMade);
+    if (!isMade()) await harness.sweep();
   }
 }
 
 /** Inconsistencies, excluding a create left unresolved by a provider fault. The next run resolves it (P4). */
-const wrong = (bench: Workbench): string[] => disagreements(bench).filter((one) => !(mayFail(bench) && /thing:b$|^b is at the provider/.test(one)));
+const wrong = (harness: Harness): string[] => consistencyViolations(harness).filter((one) => !(mayFail(harness) && /thing:b$|^b is at the provider/.test(one)));
 
 sweepFaults('wherever one fault falls (P1, I2, I8, I9, I11)', {
   'a run that is long at it is cancelled: what was begun is finished, nothing more is, it says so, and a removal finds all of it': [
-    async (bench) => {
-      bench.pull(7, 'one', changes);
-      const id = await bench.event('opened', 7, 'one');
-      await untilMaking(bench);
-      if ((await bench.run(id)).outcome === 'failed' && mayFail(bench)) return undefined;
-      expect(await bench.run(id)).toMatchObject({ phase: 'applying' });
+    async (harness) => {
+      harness.pull(7, 'one', changes);
+      const id = await harness.event('opened', 7, 'one');
+      await untilMaking(harness);
+      if ((await harness.run(id)).outcome === 'failed' && mayFail(harness)) return undefined;
+      expect(await harness.run(id)).toMatchObject({ phase: 'applying' });
       return id;
     },
-    async (bench, id) => {
-      await cancelled(bench, id);
-      await bench.quiet();
-      for (let times = 0; times < 4 && ((await bench.run(id)).phase !== 'done' || wrong(bench).length > 0); times += 1) await bench.sweep();
-      const { outcome } = await bench.run(id);
-      if (outcome === 'failed' && mayFail(bench)) return undefined;
+    async (harness, id) => {
+      await cancelled(harness, id);
+      await harness.quiet();
+      for (let times = 0; times < 4 && ((await harness.run(id)).phase !== 'done' || wrong(harness).length > 0); times += 1) await harness.sweep();
+      const { outcome } = await harness.run(id);
+      if (outcome === 'failed' && mayFail(harness)) return undefined;
       expect(outcome).toBe('cancelled');
-      expect(wrong(bench)).toEqual([]);
-      expect(bench.provider.names()).toEqual(['a=1', 'b=1']);
-      expect(bench.provider.writes.map(({ method, name }) => `${method} ${name}`)).toEqual(['POST a', 'POST b']);
+      expect(wrong(harness)).toEqual([]);
+      expect(harness.provider.names()).toEqual(['a=1', 'b=1']);
+      expect(harness.provider.writes.map(({ method, name }) => `${method} ${name}`)).toEqual(['POST a', 'POST b']);
       // After a crash following the ledger write, the retry finds the line unchanged.
-      expect(await bench.statuses(id)).toMatchObject({ a: expect.stringMatching(/^(applied|unchanged)$/), c: 'skipped' });
-      expect((await bench.report(id)).status).toBe('cancelled');
+      expect(await harness.statuses(id)).toMatchObject({ a: expect.stringMatching(/^(applied|unchanged)$/), c: 'skipped' });
+      expect((await harness.report(id)).status).toBe('cancelled');
       return id;
     },
-    async (bench) => {
-      const closed = await bench.close(7, 'one');
-      for (let times = 0; times < 4 && (await bench.run(closed.id)).outcome !== 'complete'; times += 1) await bench.sweep(60);
-      await rest(bench);
-      expect((await bench.run(closed.id)).outcome).toBe('complete');
-      expect([bench.provider.names(), disagreements(bench)]).toEqual([[], []]);
+    async (harness) => {
+      const closed = await harness.close(7, 'one');
+      for (let times = 0; times < 4 && (await harness.run(closed.id)).outcome !== 'complete'; times += 1) await harness.sweep(60);
+      await runUntilIdle(harness);
+      expect((await harness.run(closed.id)).outcome).toBe('complete');
+      expect([harness.provider.names(), consistencyViolations(harness)]).toEqual([[], []]);
     },
   ],
 });

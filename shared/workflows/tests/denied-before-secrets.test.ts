@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { putPolicy } from '../../../test/support/ports/people.ts';
-import { openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { putPolicy } from '../../../test/support/harness/approvals.ts';
+import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
 
 const secret = { secret: 'env://STRIPE_KEY' };
 
 /** A harness with this preview policy. `asked` records the secrets that were read. */
-function bench(preview: object): { readonly bench: Workbench; readonly asked: string[] } {
-  const opened = openWorkbench();
+function harness(preview: object): { readonly harness: Harness; readonly asked: string[] } {
+  const opened = createHarness();
   const asked: string[] = [];
   const { get } = opened.secrets;
   opened.secrets.get = (name) => {
@@ -15,7 +15,7 @@ function bench(preview: object): { readonly bench: Workbench; readonly asked: st
   };
   opened.secrets.set('STRIPE_KEY', 'a value nobody may see').set('EXAMPLE_TOKEN', 'a credential nobody may see');
   putPolicy(opened, JSON.stringify({ version: 1, environments: { preview } }));
-  return { bench: opened, asked };
+  return { harness: opened, asked };
 }
 
 describe('policy violations are refused before any secret is read (R1.31)', () => {
@@ -25,7 +25,7 @@ describe('policy violations are refused before any secret is read (R1.31)', () =
     ['a provider block', { providers: { example: [{ project: 'another one' }] } }],
     ['an adapter', { providers: { other: [{}] } }],
   ])('%s [SEC-16]', async (_, preview) => {
-    const { bench: opened, asked } = bench(preview);
+    const { harness: opened, asked } = harness(preview);
     const run = await opened.release(7, 'one', [{ id: 'a', things: { x: secret } }]);
     expect(run).toMatchObject({ phase: 'done', outcome: 'failed', problem: { code: 'POLICY_DENIED' } });
     expect(asked).toEqual([]);
@@ -33,7 +33,7 @@ describe('policy violations are refused before any secret is read (R1.31)', () =
   });
 
   test('secrets are read when policy allows the line', async () => {
-    const { bench: opened, asked } = bench({ secrets: ['env://STRIPE_KEY'] });
+    const { harness: opened, asked } = harness({ secrets: ['env://STRIPE_KEY'] });
     expect((await opened.release(7, 'one', [{ id: 'a', things: { x: secret } }])).outcome).toBe('complete');
     expect(asked).toContain('STRIPE_KEY');
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { disagreements } from '../../../test/support/ports/agreement.ts';
-import { answer, putPolicy } from '../../../test/support/ports/people.ts';
-import { openWorkbench, repository, type Workbench } from '../../../test/support/ports/workbench.ts';
+import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
+import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import type { Run } from '../../model/run/run.ts';
 
 const policy = (isProtected: boolean) => JSON.stringify({ version: 1, environments: { staging: { protected: isProtected } } });
@@ -12,58 +12,58 @@ const writing = (environment: string) => [
 ];
 
 /** Releases a pull request to `preview`, approving it if required. */
-async function released(bench: Workbench, changes: readonly object[]): Promise<Run> {
-  const run = await bench.release(7, 'one', changes);
-  const ended = run.phase === 'awaiting' ? await answer(bench, run) : run;
+async function released(harness: Harness, changes: readonly object[]): Promise<Run> {
+  const run = await harness.release(7, 'one', changes);
+  const ended = run.phase === 'awaiting' ? await answer(harness, run) : run;
   expect(ended.outcome).toBe('complete');
-  bench.clock.advance(1000);
+  harness.clock.advance(1000);
   return run;
 }
 
 describe('a destroy requires approval (I7)', () => {
   test('for a whole preview if one line changes a protected environment', async () => {
-    const bench = openWorkbench();
-    putPolicy(bench, policy(true));
-    expect((await released(bench, writing('staging'))).gated).toBe(true);
-    const run = await bench.close(7, 'one');
+    const harness = createHarness();
+    putPolicy(harness, policy(true));
+    expect((await released(harness, writing('staging'))).gated).toBe(true);
+    const run = await harness.close(7, 'one');
     expect(run).toMatchObject({ phase: 'awaiting', kind: 'destroy', protects: ['staging'] });
-    expect(await bench.statuses(run.id)).toEqual({ a: 'delete', b: 'delete' });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
-    expect(await answer(bench, run)).toMatchObject({ outcome: 'complete' });
-    expect(bench.provider.names()).toEqual([]);
-    expect(disagreements(bench)).toEqual([]);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'delete', b: 'delete' });
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
+    expect(await answer(harness, run)).toMatchObject({ outcome: 'complete' });
+    expect(harness.provider.names()).toEqual([]);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('in a protected environment', async () => {
-    const bench = openWorkbench();
-    putPolicy(bench, policy(true));
-    bench.pull(7, 'one', writing('preview'), { environments: ['preview', 'staging'] });
+    const harness = createHarness();
+    putPolicy(harness, policy(true));
+    harness.pull(7, 'one', writing('preview'), { environments: ['preview', 'staging'] });
     const ids = { commit: 'one', environment: 'staging', scope: 'main' };
-    const id = await bench.command(ids);
-    await bench.quiet();
-    await answer(bench, await bench.run(id));
-    const destroy = await bench.command({ ...ids, intent: 'destroy' });
-    await bench.quiet();
-    const asked = await bench.run(destroy);
+    const id = await harness.command(ids);
+    await harness.quiet();
+    await answer(harness, await harness.run(id));
+    const destroy = await harness.command({ ...ids, intent: 'destroy' });
+    await harness.quiet();
+    const asked = await harness.run(destroy);
     expect(asked).toMatchObject({ phase: 'awaiting', kind: 'destroy', protects: ['staging'] });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
-    expect(await answer(bench, asked, 'reject')).toMatchObject({ outcome: 'rejected' });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
+    expect(await answer(harness, asked, 'reject')).toMatchObject({ outcome: 'rejected' });
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
   test('once requested, even if protection is removed, while a new destroy does not', async () => {
-    const bench = openWorkbench();
-    putPolicy(bench, policy(true));
-    await released(bench, writing('staging'));
-    const run = await bench.close(7, 'one');
-    putPolicy(bench, policy(false));
-    await bench.sweep(16);
-    expect(await bench.run(run.id)).toMatchObject({ phase: 'awaiting' });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
-    bench.clock.advance(1000);
-    expect(await bench.close(7, 'one')).toMatchObject({ outcome: 'complete' });
-    expect((await bench.run(run.id)).outcome).toBe('superseded');
-    expect(bench.provider.names()).toEqual([]);
+    const harness = createHarness();
+    putPolicy(harness, policy(true));
+    await released(harness, writing('staging'));
+    const run = await harness.close(7, 'one');
+    putPolicy(harness, policy(false));
+    await harness.sweep(16);
+    expect(await harness.run(run.id)).toMatchObject({ phase: 'awaiting' });
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
+    harness.clock.advance(1000);
+    expect(await harness.close(7, 'one')).toMatchObject({ outcome: 'complete' });
+    expect((await harness.run(run.id)).outcome).toBe('superseded');
+    expect(harness.provider.names()).toEqual([]);
   });
 });
 
@@ -76,99 +76,99 @@ describe('resources stay protected after their line moves to another environment
     ['at none of its own', [elsewhere]],
     ['elsewhere under another name', [{ id: 'b', things: { x: '1', y: '2' }, environment: 'preview' }]],
   ])('%s', async (_where, second) => {
-    const bench = openWorkbench();
-    await released(bench, inProduction);
-    expect((await bench.release(7, 'two', second)).outcome).toBe('complete');
-    bench.clock.advance(1000);
-    expect((await bench.release(7, 'three', second)).outcome).toBe('complete');
-    expect(await bench.close(7, 'three')).toMatchObject({ phase: 'awaiting', protects: ['production'] });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
+    const harness = createHarness();
+    await released(harness, inProduction);
+    expect((await harness.release(7, 'two', second)).outcome).toBe('complete');
+    harness.clock.advance(1000);
+    expect((await harness.release(7, 'three', second)).outcome).toBe('complete');
+    expect(await harness.close(7, 'three')).toMatchObject({ phase: 'awaiting', protects: ['production'] });
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
   test.each([
     ['the same line', [elsewhere]],
     ['another name of the line', [{ id: 'b', things: { x: '1', y: '2' } }]],
   ])('with an invalid policy: %s', async (_which, second) => {
-    const bench = openWorkbench();
-    putPolicy(bench, policy(true));
-    await released(bench, [{ id: 'a', things: { x: '1' }, environment: 'staging' }]);
-    expect((await bench.release(7, 'two', second)).outcome).toBe('complete');
-    putPolicy(bench, broken);
-    expect(await bench.close(7, 'two')).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
+    const harness = createHarness();
+    putPolicy(harness, policy(true));
+    await released(harness, [{ id: 'a', things: { x: '1' }, environment: 'staging' }]);
+    expect((await harness.release(7, 'two', second)).outcome).toBe('complete');
+    putPolicy(harness, broken);
+    expect(await harness.close(7, 'two')).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
   test('an older ledger that records only the latest environment is readable', async () => {
-    const bench = openWorkbench();
-    await released(bench, inProduction);
-    const held = bench.memory.items().find((item) => item.sk === 'LEDGER#a');
+    const harness = createHarness();
+    await released(harness, inProduction);
+    const held = harness.memory.items().find((item) => item.sk === 'LEDGER#a');
     expect(held).toMatchObject({ writes: 'production' });
     expect(held).not.toHaveProperty('wrote');
-    await bench.release(7, 'two', [elsewhere]);
-    expect(bench.memory.items().find((item) => item.sk === 'LEDGER#a')).toMatchObject({ wrote: ['production'] });
+    await harness.release(7, 'two', [elsewhere]);
+    expect(harness.memory.items().find((item) => item.sk === 'LEDGER#a')).toMatchObject({ wrote: ['production'] });
   });
 
   test('a resource that was never created there adds no protection (I8)', async () => {
-    const bench = openWorkbench();
+    const harness = createHarness();
     const begun = { line: 'a', adapter: 'example', op: 'things', needs: [], entries: [], writes: 'production', wrote: ['staging'], protected: true };
     const item = { ...begun, format: 1, version: 'of a run that died', fence: 0, lastRun: 'one' };
-    await bench.memory.table.write({ pk: `SCOPE#${repository.id}#main#preview#pr-7`, sk: 'LEDGER#a' }, { put: item }, { is: 'always' });
-    await released(bench, [{ ...elsewhere, environment: 'preview' }]);
-    expect(bench.memory.items().find((item) => item.sk === 'LEDGER#a')).toMatchObject({ writes: 'preview', wrote: [], protected: false });
-    expect((await bench.close(7, 'one')).outcome).toBe('complete');
-    expect(bench.provider.names()).toEqual([]);
+    await harness.memory.table.write({ pk: `SCOPE#${repository.id}#main#preview#pr-7`, sk: 'LEDGER#a' }, { put: item }, { is: 'always' });
+    await released(harness, [{ ...elsewhere, environment: 'preview' }]);
+    expect(harness.memory.items().find((item) => item.sk === 'LEDGER#a')).toMatchObject({ writes: 'preview', wrote: [], protected: false });
+    expect((await harness.close(7, 'one')).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual([]);
   });
 });
 
 describe('a destroy with an invalid policy', () => {
   test('removes resources that were unprotected when created (I8)', async () => {
-    const bench = openWorkbench();
-    putPolicy(bench, policy(true));
-    await released(bench, writing('preview'));
-    putPolicy(bench, broken);
-    expect((await bench.close(7, 'one')).outcome).toBe('complete');
-    expect(bench.provider.names()).toEqual([]);
+    const harness = createHarness();
+    putPolicy(harness, policy(true));
+    await released(harness, writing('preview'));
+    putPolicy(harness, broken);
+    expect((await harness.close(7, 'one')).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual([]);
   });
 
   test('keeps protected resources until a valid policy allows removal (I7) [SEC-10]', async () => {
-    const bench = openWorkbench();
-    putPolicy(bench, policy(true));
-    await released(bench, writing('staging'));
-    putPolicy(bench, broken);
-    const run = await bench.close(7, 'one');
+    const harness = createHarness();
+    putPolicy(harness, policy(true));
+    await released(harness, writing('staging'));
+    putPolicy(harness, broken);
+    const run = await harness.close(7, 'one');
     expect(run).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED', message: expect.stringContaining('lockkeeper.yaml') } });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
-    putPolicy(bench, policy(false));
-    await bench.sweep(16);
-    expect((await bench.run(run.id)).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
+    putPolicy(harness, policy(false));
+    await harness.sweep(16);
+    expect((await harness.run(run.id)).outcome).toBe('complete');
   });
 
   test('uses the protection recorded by the last apply', async () => {
-    const bench = openWorkbench();
-    putPolicy(bench, policy(true));
-    await released(bench, writing('staging'));
-    putPolicy(bench, policy(false));
-    expect((await released(bench, writing('staging'))).gated).toBeUndefined();
-    putPolicy(bench, broken);
-    expect((await bench.close(7, 'one')).outcome).toBe('complete');
+    const harness = createHarness();
+    putPolicy(harness, policy(true));
+    await released(harness, writing('staging'));
+    putPolicy(harness, policy(false));
+    expect((await released(harness, writing('staging'))).gated).toBeUndefined();
+    putPolicy(harness, broken);
+    expect((await harness.close(7, 'one')).outcome).toBe('complete');
   });
 
   test('never removes production resources', async () => {
-    const bench = openWorkbench();
-    await released(bench, writing('production'));
-    putPolicy(bench, broken);
-    expect(await bench.close(7, 'one')).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
-    expect(bench.provider.names()).toEqual(['x=1', 'y=2']);
+    const harness = createHarness();
+    await released(harness, writing('production'));
+    putPolicy(harness, broken);
+    expect(await harness.close(7, 'one')).toMatchObject({ outcome: 'failed', problem: { code: 'ENV_NOT_APPROVED' } });
+    expect(harness.provider.names()).toEqual(['x=1', 'y=2']);
   });
 
   test('does not mistake a GitHub outage for an invalid policy', async () => {
-    const bench = openWorkbench();
-    await released(bench, writing('preview'));
+    const harness = createHarness();
+    await released(harness, writing('preview'));
     let asked = 0;
-    bench.code.onAsk = (what) => {
+    harness.code.onAsk = (what) => {
       if (what === 'defaultTip' && ++asked > 1 && asked < 4) throw new Error('GitHub does not respond'); // The first call comes from the inbound event.
     };
-    expect((await bench.close(7, 'one')).outcome).toBe('complete');
+    expect((await harness.close(7, 'one')).outcome).toBe('complete');
     expect(asked).toBe(4);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { disagreements } from '../../../test/support/ports/agreement.ts';
-import { openWorkbench } from '../../../test/support/ports/workbench.ts';
+import { createHarness } from '../../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 
 const refused = new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'The provider refuses this.' });
@@ -14,126 +14,126 @@ const deleting = (name: string) => (call: { method: string; name?: string }) => 
 
 describe('a line that fails', () => {
   test('rolls back the creates of its run, newest first (I2, R1.57, R1.59)', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('c'), refused);
-    const run = await bench.release(7, 'one', chain);
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('c'), refused);
+    const run = await harness.release(7, 'one', chain);
     expect(run.outcome).toBe('failed');
-    expect(await bench.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'failed' });
-    expect(bench.provider.writes.map((one) => `${one.method} ${one.name}`)).toEqual(['POST a', 'POST b', 'DELETE b', 'DELETE a']);
-    expect(disagreements(bench)).toEqual([]);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'failed' });
+    expect(harness.provider.writes.map((one) => `${one.method} ${one.name}`)).toEqual(['POST a', 'POST b', 'DELETE b', 'DELETE a']);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('skips unstarted lines and lets running ones finish (R1.57)', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('a'), refused);
-    const run = await bench.release(7, 'one', [...chain, { id: 'z', things: { z: '1' }, depends_on: ['a'] }]);
-    expect(await bench.statuses(run.id)).toEqual({ a: 'failed', b: 'skipped', c: 'skipped', z: 'skipped' });
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('a'), refused);
+    const run = await harness.release(7, 'one', [...chain, { id: 'z', things: { z: '1' }, depends_on: ['a'] }]);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'failed', b: 'skipped', c: 'skipped', z: 'skipped' });
   });
 
   test('keeps resources from earlier runs and reports updates that remain (I2)', async () => {
-    const bench = openWorkbench();
-    await bench.release(7, 'one', [{ id: 'a', things: { old: '1' } }]);
-    bench.provider.faults.fail(posting('c'), refused);
+    const harness = createHarness();
+    await harness.release(7, 'one', [{ id: 'a', things: { old: '1' } }]);
+    harness.provider.faults.fail(posting('c'), refused);
     const changes = [
       { id: 'a', things: { old: '2', young: '1' } },
       { id: 'c', things: { c: { from: 'a.id' } } },
     ];
-    const run = await bench.release(7, 'two', changes);
+    const run = await harness.release(7, 'two', changes);
     expect(run.outcome).toBe('failed');
-    expect(bench.provider.names()).toEqual(['old=2']);
-    expect((await bench.report(run.id)).notUndone).toEqual(['thing old']);
-    expect(disagreements(bench)).toEqual([]);
+    expect(harness.provider.names()).toEqual(['old=2']);
+    expect((await harness.report(run.id)).notUndone).toEqual(['thing old']);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('after the provider created the resource still rolls it back (R1.58)', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.loseAnswer(posting('c'));
-    const run = await bench.release(7, 'one', chain);
+    const harness = createHarness();
+    harness.provider.faults.loseResponse(posting('c'));
+    const run = await harness.release(7, 'one', chain);
     expect(run.outcome).toBe('failed');
-    expect(bench.provider.names()).toEqual([]);
-    expect(disagreements(bench)).toEqual([]);
+    expect(harness.provider.names()).toEqual([]);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('on a conflict keeps the existing resource (I5)', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.before(posting('c'), () => bench.provider.edit('c', 'theirs'));
-    const run = await bench.release(7, 'one', chain);
-    expect(await bench.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'failed' });
-    expect(bench.provider.names()).toEqual(['c=theirs']);
-    expect(disagreements(bench, ['c'])).toEqual([]);
+    const harness = createHarness();
+    harness.provider.faults.before(posting('c'), () => harness.provider.edit('c', 'theirs'));
+    const run = await harness.release(7, 'one', chain);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'failed' });
+    expect(harness.provider.names()).toEqual(['c=theirs']);
+    expect(consistencyViolations(harness, ['c'])).toEqual([]);
   });
 
   test('runs again when the cause is gone', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('c'), refused);
-    await bench.release(7, 'one', chain);
-    expect((await bench.release(7, 'one', chain)).outcome).toBe('complete');
-    expect(disagreements(bench)).toEqual([]);
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('c'), refused);
+    await harness.release(7, 'one', chain);
+    expect((await harness.release(7, 'one', chain)).outcome).toBe('complete');
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 });
 
 test('a refusal stops the run and rolls back exactly as a failure (R1.50)', async () => {
-  const bench = openWorkbench();
-  bench.provider.edit('c', 'made by hand');
-  const run = await bench.release(7, 'one', chain);
+  const harness = createHarness();
+  harness.provider.edit('c', 'made by hand');
+  const run = await harness.release(7, 'one', chain);
   expect(run.outcome).toBe('failed');
-  expect(await bench.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'blocked' });
-  expect((await bench.report(run.id)).lines[2]?.problem?.code).toBe('ADOPT_REQUIRED');
-  expect(bench.provider.names()).toEqual(['c=made by hand']);
+  expect(await harness.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'blocked' });
+  expect((await harness.report(run.id)).lines[2]?.problem?.code).toBe('ADOPT_REQUIRED');
+  expect(harness.provider.names()).toEqual(['c=made by hand']);
 });
 
 describe('a rollback that fails', () => {
   test('reports remaining resources and keeps their dependencies (R1.60)', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('c'), refused);
-    bench.provider.faults.fail(deleting('b'), refused);
-    const run = await bench.release(7, 'one', chain);
-    expect(await bench.statuses(run.id)).toEqual({ a: 'rollback_failed', b: 'rollback_failed', c: 'failed' });
-    const [a, b] = (await bench.report(run.id)).lines;
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('c'), refused);
+    harness.provider.faults.fail(deleting('b'), refused);
+    const run = await harness.release(7, 'one', chain);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'rollback_failed', b: 'rollback_failed', c: 'failed' });
+    const [a, b] = (await harness.report(run.id)).lines;
     expect(b?.problem).toMatchObject({ code: 'ROLLBACK_FAILED', message: expect.stringContaining('thing b') });
     expect(a?.problem).toMatchObject({ code: 'DEPENDENCY_BLOCKED', details: { line: 'b' } });
-    expect(bench.provider.names().map((name) => name[0])).toEqual(['a', 'b']);
-    expect(disagreements(bench)).toEqual([]);
+    expect(harness.provider.names().map((name) => name[0])).toEqual(['a', 'b']);
+    expect(consistencyViolations(harness)).toEqual([]);
   });
 
   test('is cleaned up by destroy', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('c'), refused);
-    bench.provider.faults.fail(deleting('b'), refused);
-    await bench.release(7, 'one', chain);
-    expect((await bench.close(7, 'one')).outcome).toBe('complete');
-    expect(bench.provider.names()).toEqual([]);
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('c'), refused);
+    harness.provider.faults.fail(deleting('b'), refused);
+    await harness.release(7, 'one', chain);
+    expect((await harness.close(7, 'one')).outcome).toBe('complete');
+    expect(harness.provider.names()).toEqual([]);
   });
 
   test('is not interrupted by a second failure', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('c'), refused);
-    bench.provider.faults.fail(posting('e'), refused);
-    const run = await bench.release(7, 'one', [...chain, { id: 'd', things: { d: '1' } }, { id: 'e', things: { e: '1' } }]);
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('c'), refused);
+    harness.provider.faults.fail(posting('e'), refused);
+    const run = await harness.release(7, 'one', [...chain, { id: 'd', things: { d: '1' } }, { id: 'e', things: { e: '1' } }]);
     expect(run.outcome).toBe('failed');
-    expect(bench.provider.names()).toEqual([]);
+    expect(harness.provider.names()).toEqual([]);
   });
 });
 
 describe('a provider retry delay during rollback', () => {
-  const pauseOf = (bench: ReturnType<typeof openWorkbench>, seconds: number) =>
-    new LockkeeperError({ code: 'PROVIDER_AGAIN', message: 'later', details: { at: bench.clock.now() + seconds * 1000 } });
+  const pauseOf = (harness: ReturnType<typeof createHarness>, seconds: number) =>
+    new LockkeeperError({ code: 'PROVIDER_AGAIN', message: 'later', details: { at: harness.clock.now() + seconds * 1000 } });
 
   test('is respected if it is short', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('c'), refused);
-    bench.provider.faults.fail(deleting('b'), pauseOf(bench, 4));
-    const run = await bench.release(7, 'one', chain);
-    expect(await bench.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'failed' });
-    expect(bench.provider.names()).toEqual([]);
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('c'), refused);
+    harness.provider.faults.fail(deleting('b'), pauseOf(harness, 4));
+    const run = await harness.release(7, 'one', chain);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'rolled_back', b: 'rolled_back', c: 'failed' });
+    expect(harness.provider.names()).toEqual([]);
   });
 
   test('fails the rollback of the line if it passes the deadline', async () => {
-    const bench = openWorkbench();
-    bench.provider.faults.fail(posting('c'), refused);
-    bench.provider.faults.fail(deleting('b'), pauseOf(bench, 7_200));
-    const run = await bench.release(7, 'one', chain);
-    expect(await bench.statuses(run.id)).toEqual({ a: 'rollback_failed', b: 'rollback_failed', c: 'failed' });
-    expect(bench.provider.names().map((name) => name[0])).toEqual(['a', 'b']);
+    const harness = createHarness();
+    harness.provider.faults.fail(posting('c'), refused);
+    harness.provider.faults.fail(deleting('b'), pauseOf(harness, 7_200));
+    const run = await harness.release(7, 'one', chain);
+    expect(await harness.statuses(run.id)).toEqual({ a: 'rollback_failed', b: 'rollback_failed', c: 'failed' });
+    expect(harness.provider.names().map((name) => name[0])).toEqual(['a', 'b']);
   });
 });

@@ -1,51 +1,51 @@
 import { expect } from 'vitest';
-import { sweepFaults } from '../../../test/support/ports/fault-sweep.ts';
-import { askInSlack } from '../../../test/support/ports/in-slack.ts';
-import { askedRun, wake, writeAnswer } from '../../../test/support/ports/people.ts';
-import type { Workbench } from '../../../test/support/ports/workbench.ts';
+import { runAwaitingApproval, wake, writeDecision } from '../../../test/support/harness/approvals.ts';
+import { sweepFaults } from '../../../test/support/harness/fault-sweep.ts';
+import type { Harness } from '../../../test/support/harness/harness.ts';
+import { enableSlackApprovals } from '../../../test/support/harness/slack.ts';
 import type { Run } from '../../model/run/run.ts';
 
 const robin = { name: 'robin', through: 'github' } as const;
 const changes = [{ id: 'a', things: { x: '1' } }];
 
 const isRun = (item: object): boolean => 'item' in item && item.item === 'run';
-const onlyRun = (bench: Workbench): Run => bench.memory.items().find(isRun) as unknown as Run;
+const onlyRun = (harness: Harness): Run => harness.memory.items().find(isRun) as unknown as Run;
 /** The replies to the only card. */
-const below = (bench: Workbench): string[] => {
-  const cards = bench.slack.cards();
+const threadReplies = (harness: Harness): string[] => {
+  const cards = harness.slack.cards();
   expect(cards).toHaveLength(1);
-  return bench.slack.below(cards[0]?.ts as string).map(({ text }) => text ?? '');
+  return harness.slack.below(cards[0]?.ts as string).map(({ text }) => text ?? '');
 };
 
 /** Advances time, sweeping often enough to recover from a fault. */
-async function hoursPass(bench: Workbench, hours: number): Promise<void> {
-  await bench.sweep(hours * 60);
-  for (let times = 0; times < 3; times += 1) await bench.sweep(2);
+async function hoursPass(harness: Harness, hours: number): Promise<void> {
+  await harness.sweep(hours * 60);
+  for (let times = 0; times < 3; times += 1) await harness.sweep(2);
 }
 
 sweepFaults(
   'wherever one fault falls (P2, R4.43)',
   {
-    async 'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts'(bench) {
-      await hoursPass(bench, 12.5);
-      expect(below(bench)).toEqual([expect.stringContaining('Still waiting for approval')]);
-      await hoursPass(bench, 9.3);
-      expect(below(bench)).toHaveLength(2);
-      const run = onlyRun(bench);
+    async 'people are reminded at half and at nine tenths of the time, each once, and the last answer still counts'(harness) {
+      await hoursPass(harness, 12.5);
+      expect(threadReplies(harness)).toEqual([expect.stringContaining('Still waiting for approval')]);
+      await hoursPass(harness, 9.3);
+      expect(threadReplies(harness)).toHaveLength(2);
+      const run = onlyRun(harness);
       expect(run.phase).toBe('awaiting');
-      await writeAnswer(bench, run, 'approve', robin);
-      await wake(bench, run);
-      await bench.quiet();
-      for (let times = 0; times < 3 && onlyRun(bench).phase !== 'done'; times += 1) await bench.sweep();
-      expect(below(bench)).toHaveLength(2);
+      await writeDecision(harness, run, 'approve', robin);
+      await wake(harness, run);
+      await harness.quiet();
+      for (let times = 0; times < 3 && onlyRun(harness).phase !== 'done'; times += 1) await harness.sweep();
+      expect(threadReplies(harness)).toHaveLength(2);
     },
   },
   {
     stack: 'deployed',
-    async first(bench) {
-      askInSlack(bench);
-      await askedRun(bench, changes);
-      expect(below(bench)).toEqual([]);
+    async first(harness) {
+      enableSlackApprovals(harness);
+      await runAwaitingApproval(harness, changes);
+      expect(threadReplies(harness)).toEqual([]);
     },
   },
 );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { disagreements } from '../../../test/support/ports/agreement.ts';
-import type { Fate } from '../../../test/support/ports/mortal.ts';
-import { openWorkbench, type Workbench } from '../../../test/support/ports/workbench.ts';
+import type { PortFault } from '../../../test/support/faults/injector.ts';
+import { createHarness, type Harness } from '../../../test/support/harness/harness.ts';
+import { consistencyViolations } from '../../../test/support/invariants/consistency.ts';
 
 /** A seeded random number generator. */
 function dice(seed: number): (sides: number) => number {
@@ -33,48 +33,48 @@ const plans: readonly (readonly object[])[] = [
     { id: 'never', things: { taken: '1' }, depends_on: ['a'] },
   ],
 ];
-const fated: readonly Fate[] = ['before', 'after', 'lost', 'unsent'];
+const fated: readonly PortFault[] = ['before', 'after', 'lost', 'unsent'];
 
 /** Delivers messages in random order, with duplicates, crashes and lost responses. */
-async function deliverSome(bench: Workbench, roll: (sides: number) => number): Promise<void> {
+async function deliverSome(harness: Harness, roll: (sides: number) => number): Promise<void> {
   for (let left = roll(25); left > 0; left -= 1) {
-    const next = bench.queues.nextAt();
+    const next = harness.queues.nextAt();
     if (next === undefined) return;
-    if (next > bench.clock.now()) bench.clock.set(next);
-    const ready = bench.queues.waiting().filter((one) => one.at <= bench.clock.now()).length;
-    const message = bench.queues.takeAt(roll(ready));
+    if (next > harness.clock.now()) harness.clock.set(next);
+    const ready = harness.queues.waiting().filter((one) => one.at <= harness.clock.now()).length;
+    const message = harness.queues.takeAt(roll(ready));
     if (!message) return;
-    if (roll(3) === 0) bench.fates.plan(roll(30), fated[roll(4)] as Fate);
-    if (roll(6) === 0) await Promise.all([bench.deliver(message), bench.deliver({ ...message })]);
-    else await bench.deliver(message);
-    if (roll(20) === 0) bench.clock.advance(roll(40_000));
+    if (roll(3) === 0) harness.fates.plan(roll(30), fated[roll(4)] as PortFault);
+    if (roll(6) === 0) await Promise.all([harness.deliver(message), harness.deliver({ ...message })]);
+    else await harness.deliver(message);
+    if (roll(20) === 0) harness.clock.advance(roll(40_000));
   }
 }
 
-async function storm(seed: number): Promise<Workbench> {
+async function storm(seed: number): Promise<Harness> {
   const roll = dice(seed);
-  const bench = openWorkbench();
-  bench.provider.edit('taken', 'theirs');
+  const harness = createHarness();
+  harness.provider.edit('taken', 'theirs');
   let commit = 0;
   for (let events = 2 + roll(4); events > 0; events -= 1) {
     const move = roll(6);
-    const pull = bench.code.pulls.get(7);
+    const pull = harness.code.pulls.get(7);
     if (move === 0 && pull) {
-      bench.code.pulls.set(7, { ...pull, open: false });
-      await bench.event('closed', 7, `c${commit}`);
+      harness.code.pulls.set(7, { ...pull, open: false });
+      await harness.event('closed', 7, `c${commit}`);
     } else if (move === 1 && pull) {
-      await bench.deployed(`c${commit}`, roll(4) === 0 ? 'failure' : 'success');
+      await harness.deployed(`c${commit}`, roll(4) === 0 ? 'failure' : 'success');
     } else {
       commit += 1;
-      bench.pull(7, `c${commit}`, plans[roll(plans.length)] ?? []);
-      await bench.event('synchronize', 7, `c${commit}`);
+      harness.pull(7, `c${commit}`, plans[roll(plans.length)] ?? []);
+      await harness.event('synchronize', 7, `c${commit}`);
     }
-    await deliverSome(bench, roll);
+    await deliverSome(harness, roll);
   }
-  bench.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
-  await bench.quiet();
-  for (let times = 0; times < 6; times += 1) await bench.sweep(20);
-  return bench;
+  harness.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
+  await harness.quiet();
+  for (let times = 0; times < 6; times += 1) await harness.sweep(20);
+  return harness;
 }
 
 const seeds = Number(process.env['STORM_SEEDS'] ?? 60);
@@ -83,16 +83,16 @@ const first = Number(process.env['STORM_FIRST'] ?? 0);
 test.each(Array.from({ length: seeds }, (_, at) => first + at))(
   'under random faults (seed %i), runs end, the ledger matches the provider and closing removes everything (I2, I6, I8, I9, I11)',
   async (seed) => {
-    const bench = await storm(seed);
-    const half = disagreements(bench, ['taken']).filter((one) => !one.endsWith('in the ledger and not at the provider'));
+    const harness = await storm(seed);
+    const half = consistencyViolations(harness, ['taken']).filter((one) => !one.endsWith('in the ledger and not at the provider'));
     expect(half).toEqual([]);
-    const pull = bench.code.pulls.get(7);
+    const pull = harness.code.pulls.get(7);
     if (!pull) return;
-    bench.code.pulls.set(7, { ...pull, open: false });
-    await bench.event('closed', 7, 'the end');
-    await bench.quiet();
-    for (let times = 0; times < 3; times += 1) await bench.sweep(24 * 60);
-    expect(disagreements(bench, ['taken'])).toEqual([]);
-    expect(bench.provider.names()).toEqual(['taken=theirs']);
+    harness.code.pulls.set(7, { ...pull, open: false });
+    await harness.event('closed', 7, 'the end');
+    await harness.quiet();
+    for (let times = 0; times < 3; times += 1) await harness.sweep(24 * 60);
+    expect(consistencyViolations(harness, ['taken'])).toEqual([]);
+    expect(harness.provider.names()).toEqual(['taken=theirs']);
   },
 );

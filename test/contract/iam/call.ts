@@ -1,4 +1,4 @@
-import { account, arn, region } from '../../../infra/local/template/place.ts';
+import { account, arn, region } from '../../../infra/local/template/endpoints.ts';
 import type { RecordedRequest } from './recorder.ts';
 
 /** One permission that a request requires. */

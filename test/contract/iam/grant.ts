@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { account, arn, region } from '../../../infra/local/template/place.ts';
+import { account, arn, region } from '../../../infra/local/template/endpoints.ts';
 import type { Template } from '../../../infra/template.ts';
 import { purposeVariable } from '../../../shared/iac/jobs/job-environment.ts';
 import { functionsOf, mappingsOf, propertiesOf } from '../../support/template/reading.ts';

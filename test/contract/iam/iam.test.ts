@@ -11,8 +11,8 @@ import { recordedTool } from '../../support/tools/terraform/play.ts';
 import { drive } from '../drive.ts';
 import { driveStacks, stackPlay } from '../drive-stacks.ts';
 import { type AwsCall, callsOf } from './call.ts';
+import { judge, missingStatement } from './evaluate.ts';
 import { callsOfPlatform, type Grant, grantsOf, jobsOf, stateMachinesOf } from './grant.ts';
-import { judge, missingStatement } from './judge.ts';
 import { openRecorder, type Recorder } from './recorder.ts';
 import { reasons } from './unused.ts';
 

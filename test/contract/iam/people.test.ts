@@ -12,7 +12,7 @@ import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
 import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
 import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
-import { account, arn, region } from '../../../infra/local/template/place.ts';
+import { account, arn, region } from '../../../infra/local/template/endpoints.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { openRequestOf } from '../../../shared/store/approvals/find-request.ts';
@@ -23,8 +23,8 @@ import { chain, deliverPull, openAndRun, openPull, planOf, until } from '../../e
 import { type EmulatorHarness, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { roleOf, signedIn } from '../signed-in.ts';
 import { type AwsCall, apiId, callsOf } from './call.ts';
+import { judge, missingStatement } from './evaluate.ts';
 import type { Grant } from './grant.ts';
-import { judge, missingStatement } from './judge.ts';
 import { openRecorder, type Recorder } from './recorder.ts';
 
 /**

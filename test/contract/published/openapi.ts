@@ -1,7 +1,15 @@
-import { type Answered, check, type Description, type Operation, type Parameter, resolve, type Schema } from '../../../infra/simulator/published/conform.ts';
-import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
-import { type Place, placeOf, type SpecValidator, type Validation } from './judge.ts';
-import { unknownFields } from './strangers.ts';
+import {
+  check,
+  type Description,
+  type Operation,
+  type Parameter,
+  type ResponseSpec,
+  resolve,
+  type Schema,
+} from '../../../infra/simulator/published/conform.ts';
+import type { SimRequest, SimResponse } from '../../../infra/simulator/wire/message.ts';
+import { unknownFields } from './unknown-fields.ts';
+import { type Place, placeOf, type SpecValidator, type Validation } from './validator.ts';
 
 /** Builds a validator from an OpenAPI 3.0 spec. */
 export function openapiValidator(document: Description): SpecValidator {
@@ -21,7 +29,7 @@ export function openapiValidator(document: Description): SpecValidator {
 }
 
 /** Validates path and query parameters, including unknown and missing ones. */
-function parameters(document: Description, { operation, parameters: inPath }: Place<Operation>, { query }: Incoming): string[] {
+function parameters(document: Description, { operation, parameters: inPath }: Place<Operation>, { query }: SimRequest): string[] {
   const published = (operation.parameters ?? []).map((each) => (each.$ref === undefined ? each : (resolve(document, each.$ref) as Parameter)));
   const of = (name: string, where: string) => published.find((each) => each.name === name && each.in === where);
   const judge = (name: string, where: string, text: string): string[] => {
@@ -44,7 +52,7 @@ function textAs({ type }: Schema, text: string): unknown {
   return type === 'array' ? text.split(',') : text;
 }
 
-function body(document: Description, { requestBody }: Operation, request: Incoming): string[] {
+function body(document: Description, { requestBody }: Operation, request: SimRequest): string[] {
   if (requestBody === undefined) return request.text === '' ? [] : ['$: a body where none is published'];
   const { required, content } = requestBody.$ref === undefined ? requestBody : (resolve(document, requestBody.$ref) as NonNullable<Operation['requestBody']>);
   if (request.text === '') return required ? ['$: no body where one is required'] : [];
@@ -54,10 +62,10 @@ function body(document: Description, { requestBody }: Operation, request: Incomi
 }
 
 /** Raw bytes and errors without a schema cannot be validated. */
-function answered(document: Description, operation: Operation, answer: Answer): Validation {
+function answered(document: Description, operation: Operation, answer: SimResponse): Validation {
   const published = operation.responses[String(answer.status)];
   if (published === undefined) return answer.status < 400 ? [`status ${answer.status}: not published`] : 'unchecked';
-  const { content } = published.$ref === undefined ? published : (resolve(document, published.$ref) as Answered);
+  const { content } = published.$ref === undefined ? published : (resolve(document, published.$ref) as ResponseSpec);
   const schema = content?.['application/json']?.schema;
   if (answer.raw !== undefined || (schema === undefined && answer.status >= 400)) return 'unchecked';
   if (schema === undefined) return answer.body === undefined ? [] : ['$: a body where none is published'];

@@ -5,7 +5,7 @@ import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
 import { type EmulatorHarness, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { drive } from '../drive.ts';
 import { meant, notDriven, unpublished } from './assumptions.ts';
-import { sendGithubRequests } from './looked-up.ts';
+import { sendGithubRequests } from './github-requests.ts';
 import { loadValidators, type Verdict, verdictOf } from './record.ts';
 import { sentRoutes, undriven } from './sent-routes.ts';
 

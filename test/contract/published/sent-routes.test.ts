@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Incoming } from '../../../infra/simulator/wire/answer.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
+import type { SimRequest } from '../../../infra/simulator/wire/message.ts';
 import { sentRoutes, undriven } from './sent-routes.ts';
 
 const sent = (method: string, path: string): Exchange => {
-  const request: Incoming = { method, path, query: new URLSearchParams(), headers: {}, text: '', body: undefined, params: {} };
+  const request: SimRequest = { method, path, query: new URLSearchParams(), headers: {}, text: '', body: undefined, params: {} };
   return { provider: 'github', request };
 };
 const below = (rest: string): string => `/repos/acme/storefront${rest}`;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Incoming } from '../../../infra/simulator/wire/answer.ts';
+import type { SimRequest } from '../../../infra/simulator/wire/message.ts';
 import { loadValidators, verdictOf } from './record.ts';
 
 const judges = await loadValidators();
-const request = (method: string, url: string, body?: unknown): Incoming => {
+const request = (method: string, url: string, body?: unknown): SimRequest => {
   const { pathname, searchParams } = new URL(url, 'http://sim');
   const text = body === undefined ? '' : JSON.stringify(body);
   return { method, path: pathname, query: searchParams, headers: {}, text, body, params: {} };

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
-import { type Place, placeOf, type SpecValidator, type Validation } from './judge.ts';
+import type { SimRequest, SimResponse } from '../../../infra/simulator/wire/message.ts';
+import { type Place, placeOf, type SpecValidator, type Validation } from './validator.ts';
 
 /** Extracts Vercel's spec from its generated SDK, which has one file per operation with the route, parameters, schemas and error statuses. */
 const calls = [
@@ -78,7 +78,7 @@ async function read(name: string): Promise<{ method: string; path: string; opera
   };
 }
 
-function validateRequest({ operation, parameters }: Place<Call>, { query, text, body }: Incoming): string[] {
+function validateRequest({ operation, parameters }: Place<Call>, { query, text, body }: SimRequest): string[] {
   const unknown = [...query.keys()].filter((name) => !operation.query.includes(name)).map((name) => `query ${name}: not published`);
   if (text !== '' && !operation.hasBody) unknown.push('$: a body where none is published');
   const given = { ...parameters, ...Object.fromEntries(query), ...(operation.hasBody ? { requestBody: body } : {}) };
@@ -96,7 +96,7 @@ const withNumbers = (given: object, query: URLSearchParams): object => ({
 });
 
 /** Error responses have a published status but no schema. */
-function validateResponse(operation: Call, { status, body }: Answer): Validation {
+function validateResponse(operation: Call, { status, body }: SimResponse): Validation {
   if (status >= 400) return 'unchecked';
   if (status !== operation.status) return [`status ${status}: not published`];
   if (operation.answer === undefined) return body === undefined ? [] : ['$: a body where none is published'];

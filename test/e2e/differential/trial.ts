@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inject } from 'vitest';
-import { awsTiming } from '../../../infra/timing.ts';
+import { awsTiming } from '../../../infra/constructs/timing.ts';
 import { cloneOf, commitFiles } from '../../support/tools/git/repository.ts';
 import { packCli } from '../cli-package.ts';
 import { type Layouts, libraries, localBackend, unrelated } from './layouts.ts';

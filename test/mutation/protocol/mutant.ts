@@ -1,4 +1,4 @@
-import type { Invariant } from '../../simulation/crash/judged.ts';
+import type { Invariant } from '../../simulation/crash/coverage.ts';
 import type { Edit } from '../edits.ts';
 
 /** A removed safeguard of the run protocol. */

@@ -1,4 +1,5 @@
 import { costPerLine } from './cost/cost.ts';
+import { storyRequests } from './demo.ts';
 import { growth } from './domain/growth.ts';
 import { timeAgainstBound } from './domain/time.ts';
 import { transitions } from './domain/transitions.ts';
@@ -8,7 +9,6 @@ import { sideBySide } from './embedded/side-by-side.ts';
 import { planFile } from './plan-file.ts';
 import { redaction } from './redaction.ts';
 import type { Row } from './row.ts';
-import { storyRequests } from './story.ts';
 import { bundleSizes, withBundles } from './webhook/bundle-size.ts';
 import { callsBeforeAnswer, freshProcess } from './webhook/fresh-process.ts';
 import { importTimes } from './webhook/import-time.ts';

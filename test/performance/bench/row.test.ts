@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { atLeast, atMost, tableOf, told } from './row.ts';
+import { atLeast, atMost, tableOf, withoutBudget } from './row.ts';
 
 describe('a figure against its budget', () => {
   it.each([
@@ -11,13 +11,13 @@ describe('a figure against its budget', () => {
     ['below its least', atLeast('gain', 8, { value: 7.4, digits: 1 }), false],
     ['of a run that did not end as it should', atMost('writes', 4, { value: 1, sound: false }), false],
     ['that is no number', atMost('growth', 10, { value: Number.NaN }), false],
-    ['without a budget', told('k', { value: 3 }), true],
+    ['without a budget', withoutBudget('k', { value: 3 }), true],
   ])('%s', (_name, row, ok) => {
     expect(row.ok).toBe(ok);
   });
 
   it('is formatted as a table row', () => {
-    const rows = [atMost('writes', 4, { value: 4, details: ['reads 6'] }), atLeast('gain', 8, { value: 7, unit: ' ×' }), told('k', { value: 3 })];
+    const rows = [atMost('writes', 4, { value: 4, details: ['reads 6'] }), atLeast('gain', 8, { value: 7, unit: ' ×' }), withoutBudget('k', { value: 3 })];
     expect(tableOf(rows).split('\n')).toEqual([
       'what   | measured | budget | ok',
       '-'.repeat(32),

@@ -22,14 +22,14 @@ interface Figure {
 const text = ({ value, digits = 0, unit = '' }: Figure): string => `${value.toFixed(digits)}${unit}`;
 const rounded = ({ value, digits = 0 }: Figure): number => Number(value.toFixed(digits));
 
-export const atMost = (what: string, limit: number, figure: Figure): Row => judged(what, `≤ ${limit}${figure.unit ?? ''}`, rounded(figure) <= limit, figure);
+export const atMost = (what: string, limit: number, figure: Figure): Row => buildRow(what, `≤ ${limit}${figure.unit ?? ''}`, rounded(figure) <= limit, figure);
 
-export const atLeast = (what: string, limit: number, figure: Figure): Row => judged(what, `≥ ${limit}${figure.unit ?? ''}`, rounded(figure) >= limit, figure);
+export const atLeast = (what: string, limit: number, figure: Figure): Row => buildRow(what, `≥ ${limit}${figure.unit ?? ''}`, rounded(figure) >= limit, figure);
 
 /** A measurement without a budget. */
-export const told = (what: string, figure: Figure): Row => judged(what, 'none', true, figure);
+export const withoutBudget = (what: string, figure: Figure): Row => buildRow(what, 'none', true, figure);
 
-function judged(what: string, budget: string, holds: boolean, figure: Figure): Row {
+function buildRow(what: string, budget: string, holds: boolean, figure: Figure): Row {
   return { what, measured: text(figure), budget, ok: holds && figure.sound !== false && Number.isFinite(figure.value), details: figure.details ?? [] };
 }
 

@@ -1,5 +1,5 @@
-import { atLeast, atMost, type Row, told } from '../bench/row.ts';
-import { doors, type Judged, sendAll } from './bad/bad.ts';
+import { atLeast, atMost, type Row, withoutBudget } from '../bench/row.ts';
+import { type CheckedInput, entryPoints, sendAll } from './bad/bad.ts';
 import type { Part } from './part.ts';
 
 /** Allowed heap growth after the first (warm-up) pass, MB. */
@@ -19,24 +19,24 @@ export const badInput: Part = {
     const unhandled: unknown[] = [];
     const note = (error: unknown): void => void unhandled.push(error);
     process.on('unhandledRejection', note);
-    const judged: Judged[] = [];
+    const checkedInputs: CheckedInput[] = [];
     const heap: (number | undefined)[] = [];
     const ends: (number | undefined)[] = [];
-    const all = doors.reduce((sum, { count }) => sum + count, 0);
+    const all = entryPoints.reduce((sum, { count }) => sum + count, 0);
     for (const _time of ['first', 'again']) {
       await sendAll(1, (one) => {
-        judged.push(one);
-        if (judged.length % Math.ceil(all / 3) === 0) heap.push(held());
-        if (judged.length % 5_000 === 0) tell(`${judged.length} of ${2 * all}`);
+        checkedInputs.push(one);
+        if (checkedInputs.length % Math.ceil(all / 3) === 0) heap.push(held());
+        if (checkedInputs.length % 5_000 === 0) tell(`${checkedInputs.length} of ${2 * all}`);
       });
       ends.push(held());
     }
     process.off('unhandledRejection', note);
-    const wrong = [...new Map(judged.filter((one) => one.wrong).map((one) => [one.id, one])).values()];
+    const wrong = [...new Map(checkedInputs.filter((one) => one.wrong).map((one) => [one.id, one])).values()];
     return [
       atLeast('distinct bad inputs', 5_000, {
         value: all,
-        details: doors.map((door) => `${door.name}: ${answersOf(door.name, judged.slice(0, all))}`),
+        details: entryPoints.map((door) => `${door.name}: ${answersOf(door.name, checkedInputs.slice(0, all))}`),
       }),
       atMost('unclear errors or inconsistent states', 0, {
         value: wrong.length,
@@ -53,12 +53,12 @@ export const badInput: Part = {
 
 function growthOf([first, last]: readonly number[], heap: readonly number[]): Row {
   const details = [`heap after each third, MB: ${heap.map((one) => one.toFixed(0)).join(', ')}`];
-  if (first === undefined || last === undefined) return told('heap, not measured: start with --expose-gc', { value: 0 });
+  if (first === undefined || last === undefined) return withoutBudget('heap, not measured: start with --expose-gc', { value: 0 });
   return atMost('growth of the heap', mostGrowth, { value: last - first, unit: ' MB', details });
 }
 
-function answersOf(name: string, judged: readonly Judged[]): string {
+function answersOf(name: string, checkedInputs: readonly CheckedInput[]): string {
   const counts = new Map<string, number>();
-  for (const { id, answer } of judged) if (id.startsWith(`${name}/`)) counts.set(answer, (counts.get(answer) ?? 0) + 1);
+  for (const { id, answer } of checkedInputs) if (id.startsWith(`${name}/`)) counts.set(answer, (counts.get(answer) ?? 0) + 1);
   return [...counts].map(([answer, count]) => `${answer} ${count}`).join(', ');
 }

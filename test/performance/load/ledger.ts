@@ -31,10 +31,10 @@ export const largeLedger: Part = {
   },
 };
 
-async function measured(bench: DomainBench): Promise<{ readonly run: number; readonly sweep: number }> {
-  const { itemsRead } = await bench.run(linesOf('last', linesEach), { intent: 'apply', name: 'last' });
-  bench.workbench.clock.advance(3_600_000);
-  const before = bench.workbench.memory.itemsRead();
-  await bench.workbench.sweepOnce();
-  return { run: itemsRead, sweep: bench.workbench.memory.itemsRead() - before };
+async function measured(harness: DomainBench): Promise<{ readonly run: number; readonly sweep: number }> {
+  const { itemsRead } = await harness.run(linesOf('last', linesEach), { intent: 'apply', name: 'last' });
+  harness.workbench.clock.advance(3_600_000);
+  const before = harness.workbench.memory.itemsRead();
+  await harness.workbench.sweepOnce();
+  return { run: itemsRead, sweep: harness.workbench.memory.itemsRead() - before };
 }

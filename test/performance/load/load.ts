@@ -39,13 +39,13 @@ const options = readOptions();
 for (const name of options.only) if (!parts[name]) refuse(`there is no part ${name}`);
 if (options.help) print(usage);
 else if (options.bad !== undefined) {
-  const judged = await sendOne(options.bad).catch((error: Error) => refuse(error.message));
-  print(`${judged.id}: ${judged.answer}${judged.wrong ? `\n  ${judged.wrong}` : ', a clear answer'}\n`);
-  process.exitCode = judged.wrong ? 1 : 0;
+  const checkedInput = await sendOne(options.bad).catch((error: Error) => refuse(error.message));
+  print(`${checkedInput.id}: ${checkedInput.answer}${checkedInput.wrong ? `\n  ${checkedInput.wrong}` : ', a clear answer'}\n`);
+  process.exitCode = checkedInput.wrong ? 1 : 0;
 } else await measure();
 
 /** A part that throws becomes a failed row, so other results are kept. */
-function broke(name: string, error: unknown): Row {
+function errorRow(name: string, error: unknown): Row {
   return atMost(`${name}: aborted`, 0, { value: 1, details: [error instanceof Error ? error.message : String(error)] });
 }
 
@@ -57,7 +57,7 @@ async function measure(): Promise<void> {
     if (options.only.length > 0 && !options.only.includes(name)) continue;
     const began = performance.now();
     const tell = (line: string): void => void process.stderr.write(`${name}: ${line}\n`);
-    rows.push(...(await part.measure(tell).catch((error: unknown) => [broke(name, error)])));
+    rows.push(...(await part.measure(tell).catch((error: unknown) => [errorRow(name, error)])));
     tell(`done in ${((performance.now() - began) / 1000).toFixed(0)} s`);
   }
   const missed = rows.filter(({ ok }) => !ok);

@@ -1,5 +1,5 @@
 import { linesOf, openDomain } from '../bench/domain/runs.ts';
-import { atLeast, atMost, type Row, told } from '../bench/row.ts';
+import { atLeast, atMost, type Row, withoutBudget } from '../bench/row.ts';
 import type { Part } from './part.ts';
 
 const sizes = [1_000, 10_000] as const;
@@ -38,7 +38,7 @@ export const largePlans: Part = {
         }),
         atMost(`${lines} lines: largest item`, limits.item, { value: item, unit: ' B' }),
         atMost(`${lines} lines: largest message`, limits.message, { value: message, unit: ' B' }),
-        told(`${lines} lines: memory of the process`, { value: process.memoryUsage().rss / 2 ** 20, unit: ' MB' }),
+        withoutBudget(`${lines} lines: memory of the process`, { value: process.memoryUsage().rss / 2 ** 20, unit: ' MB' }),
       );
     }
     return rows;

@@ -1,7 +1,7 @@
 /** Simulated repositories for the webhook load test. */
 import type { Repository } from '../../../infra/simulator/github/state.ts';
 import { demo, demoSeed } from '../../../infra/simulator/seed.ts';
-import type { World } from '../../../infra/simulator/world/world.ts';
+import type { SimState } from '../../../infra/simulator/state/world.ts';
 
 export interface Place {
   readonly name: string;
@@ -16,7 +16,7 @@ export const placeOf = (at: number): Place => repositories[Math.max(0, (at % 10)
 export const fullName = ({ name }: Place): string => `${demo.owner}/${name}`;
 
 /** The demo's simulator state with four copies of its repository. */
-export function cloudOfAll(): World {
+export function cloudOfAll(): SimState {
   const seed = demoSeed();
   const [first] = seed.github.repositories;
   const all = repositories.map(({ name, id }) => ({ ...structuredClone(first as Repository), name, id }));

@@ -2,17 +2,17 @@
 import { setTimeout } from 'node:timers/promises';
 import { GetQueueAttributesCommand } from '@aws-sdk/client-sqs';
 import type { SQSEvent } from 'aws-lambda';
+import { localTiming } from '../../../infra/constructs/timing.ts';
 import { advanceClock } from '../../../infra/local/clock.ts';
 import { deliver } from '../../../infra/simulator/github/deliver.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { startSim } from '../../../infra/simulator/sim.ts';
-import { localTiming } from '../../../infra/timing.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { sqs } from '../../../shared/platform/aws/aws-clients.ts';
 import { type EmulatorHarness, handlers, isPausedOrDone, openEmulatorHarness } from '../../e2e/harness/harness.ts';
 import { functionOf, mappingsOf } from '../../support/template/reading.ts';
 import { median } from '../bench/median.ts';
-import { atLeast, atMost, type Row, told } from '../bench/row.ts';
+import { atLeast, atMost, type Row, withoutBudget } from '../bench/row.ts';
 import type { Part } from './part.ts';
 import { cloudOfAll, fullName, type Place, placeOf, repositories } from './repositories.ts';
 
@@ -29,7 +29,7 @@ changes:
 `;
 
 /** Observations of handler invocations. */
-interface Seen {
+interface Observations {
   readonly most: Record<'run-controller' | 'line-worker', number>;
   /** Message groups by run or event id. They are read from the body because the emulator drops the SQS group. */
   readonly groups: Map<string, Set<string>>;
@@ -41,8 +41,8 @@ interface Seen {
 }
 
 /** Wraps the real handlers to observe them. */
-function watched(seen: Seen): typeof handlers {
-  const watch = (name: keyof Seen['most']) => {
+function watched(seen: Observations): typeof handlers {
+  const watch = (name: keyof Observations['most']) => {
     let now = 0;
     return async () => {
       const handler = (await handlers[name]?.()) as unknown as (event: SQSEvent, ...more: unknown[]) => Promise<unknown>;
@@ -68,7 +68,7 @@ function watched(seen: Seen): typeof handlers {
 export const webhooks: Part = {
   about: `${pulls} pull requests’ webhooks of ${repositories.length} repositories in a minute on the local emulator; then a provider that says 429`,
   async measure(tell) {
-    const seen: Seen = { most: { 'run-controller': 0, 'line-worker': 0 }, groups: new Map(), last: new Map(), messages: 0, oldest: 0 };
+    const seen: Observations = { most: { 'run-controller': 0, 'line-worker': 0 }, groups: new Map(), last: new Map(), messages: 0, oldest: 0 };
     const maxima: Record<string, number> = {};
     const sim = await startSim({ state: cloudOfAll() });
     const harness = await openEmulatorHarness({
@@ -92,7 +92,7 @@ export const webhooks: Part = {
         ...flood,
         atMost('lines worked on at once', maxima['line-worker'] ?? 0, { value: seen.most['line-worker'] }),
         atMost('control steps at once', maxima['run-controller'] ?? 0, { value: seen.most['run-controller'] }),
-        told('the oldest message had waited', { value: seen.oldest / 1000, digits: 1, unit: ' s' }),
+        withoutBudget('the oldest message had waited', { value: seen.oldest / 1000, digits: 1, unit: ' s' }),
         ...throttled,
       ];
     } finally {
@@ -102,7 +102,7 @@ export const webhooks: Part = {
   },
 };
 
-async function flooded(harness: EmulatorHarness, tell: (line: string) => void, seen: Seen): Promise<Row[]> {
+async function flooded(harness: EmulatorHarness, tell: (line: string) => void, seen: Observations): Promise<Row[]> {
   const { sim } = harness;
   const statuses = new Map<number, number>();
   const begun = Date.now();
@@ -159,10 +159,10 @@ async function flooded(harness: EmulatorHarness, tell: (line: string) => void, s
     atMost('dead letters', 0, { value: await deadLetters(harness) }),
     atLeast('repositories with runs', repositories.length, { value: new Set(runs.map(({ repository }) => repository.id)).size }),
     atMost('runs with a message whose group is not their repository', 0, { value: strangers.length, details: [`${seen.messages} messages`] }),
-    told(`from webhook to end, ${fullName(flooding)} with six tenths of them, median`, { value: took([flooding]), digits: 1, unit: ' s' }),
-    told('from webhook to end, four others with a tenth each, median', { value: took(others), digits: 1, unit: ' s' }),
-    told('messages in the queues, at most', { value: deepest }),
-    told('memory of the whole stack, at most', { value: memory, unit: ' MB' }),
+    withoutBudget(`from webhook to end, ${fullName(flooding)} with six tenths of them, median`, { value: took([flooding]), digits: 1, unit: ' s' }),
+    withoutBudget('from webhook to end, four others with a tenth each, median', { value: took(others), digits: 1, unit: ' s' }),
+    withoutBudget('messages in the queues, at most', { value: deepest }),
+    withoutBudget('memory of the whole stack, at most', { value: memory, unit: ' MB' }),
   ];
 }
 

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { note } from '../../../infra/adapter-testing/memory/note.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Op } from '../../../shared/model/op/op.ts';
-import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
-import { openHouse } from '../../support/house/house.ts';
+import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
+import { createCloudHarness } from '../../support/harness/cloud-harness.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const page = readFileSync(join(root, 'docs/guides/adapters.md'), 'utf8');
@@ -30,7 +30,7 @@ describe('the page about adapters', () => {
 
   it('has a plan that runs once its adapter is registered: planned, applied, unchanged, and removed with the pull request (R1.7)', async () => {
     const [plan = ''] = examples('yml');
-    const house = openHouse(cloud, { adapters: [note as Op] });
+    const house = createCloudHarness(cloud, { adapters: [note as Op] });
     house.secrets.set('preview/NOTES_TOKEN', 'notes-token-1');
     const { control } = house.sim;
     const notes = () =>

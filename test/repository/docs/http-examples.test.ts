@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, it } from 'vitest';
 import { listItemExample, resourceExample } from '../../../infra/reference/http-ops.ts';
 import { play } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
-import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 
 const planIn = (example: string): string => example.replaceAll(/^```.*$/gm, '');
 const policy = { version: 1, environments: { preview: { http_hosts: ['api.hooks.example', 'api.login.example'] } } };

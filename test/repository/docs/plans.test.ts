@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { actionExample, listItemExample, resourceExample } from '../../../infra/reference/http-ops.ts';
 import { play } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
-import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { fences } from './fences.ts';
 
 const plans = fences.filter(({ info }) => info === 'yaml').map(({ page, body }, at) => ({ page, at: at + 1, body }));

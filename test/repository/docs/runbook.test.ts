@@ -7,9 +7,9 @@ import { lambdaHandler } from '../../../functions/runtime/chain.ts';
 import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { drain, jobsOf, timing } from '../../aws/deployed-bench.ts';
-import { type Jobs, recordOf } from '../../support/house/mail.ts';
-import { askedRun, knowPeople, throughAws, wake, writeAnswer } from '../../support/ports/people.ts';
-import { openWorkbench, type Workbench } from '../../support/ports/workbench.ts';
+import { configureApprovers, runAwaitingApproval, throughAws, wake, writeDecision } from '../../support/harness/approvals.ts';
+import { createHarness, type Harness } from '../../support/harness/harness.ts';
+import { type Jobs, recordOf } from '../../support/harness/poller.ts';
 
 const runbook = readFileSync(new URL('../../../docs/guides/runbook.md', import.meta.url), 'utf8');
 const searches = [...runbook.matchAll(/^logs (\w+) \| (grep .*)$/gm)].map(([, group = '', command = '']) => ({ group, command }));
@@ -28,44 +28,44 @@ const logOf = (group: string): string => [...written.filter((line) => JSON.parse
 const search = (group: string, command: string): string => spawnSync('sh', ['-c', command], { input: logOf(group), encoding: 'utf8' }).stdout;
 
 /** The queue jobs inside the chain. `broken` names one whose table reads throw. */
-function chained(bench: Workbench, broken: () => keyof Jobs | undefined = () => undefined): Jobs {
+function chained(harness: Harness, broken: () => keyof Jobs | undefined = () => undefined): Jobs {
   const get = (): Promise<never> => Promise.reject(new Error('the planted cause'));
   const job =
     (of: keyof Jobs): Jobs['control'] =>
     (handBack) =>
     (event) =>
       lambdaHandler((_event: SQSEvent, context) => {
-        const jobs = jobsOf(bench, (_of, { table }) => ({ log: context.log, table: broken() === of ? { ...table, get } : table }));
+        const jobs = jobsOf(harness, (_of, { table }) => ({ log: context.log, table: broken() === of ? { ...table, get } : table }));
         return jobs[of](handBack)(event, context);
       })(event, contextOf(groups[of]));
   return { control: job('control'), lines: job('lines'), dead: job('dead') };
 }
 
 async function deadLetter(of: 'control' | 'lines'): Promise<void> {
-  const bench = openWorkbench('deployed', { timing });
-  bench.pull(7, 'one', changes);
-  const id = await bench.command({ commit: 'one' });
-  const jobs = chained(bench, () => (bench.memory.peek(`RUN#${id}`, 'META')?.['stopping'] ? undefined : of));
-  await drain(bench, jobs);
+  const harness = createHarness('deployed', { timing });
+  harness.pull(7, 'one', changes);
+  const id = await harness.command({ commit: 'one' });
+  const jobs = chained(harness, () => (harness.memory.peek(`RUN#${id}`, 'META')?.['stopping'] ? undefined : of));
+  await drain(harness, jobs);
   const record = recordOf({ queue: 'control', message: { format: 1, run: id, group: '1' }, at: 0 }, 1, 'unreadable');
   await jobs[of](async () => undefined)({ Records: [{ ...record, body: '{' }] }, contextOf(groups[of]));
 }
 
 async function breakGlass(): Promise<void> {
-  const bench = openWorkbench('deployed', { timing });
-  knowPeople(bench, ['ada'], ['ada'], 1);
-  bench.code.people.set('ada', 'write');
-  const run = await askedRun(bench, changes);
-  bench.code.onAsk = () => {
+  const harness = createHarness('deployed', { timing });
+  configureApprovers(harness, ['ada'], ['ada'], 1);
+  harness.code.people.set('ada', 'write');
+  const run = await runAwaitingApproval(harness, changes);
+  harness.code.onAsk = () => {
     throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub is down' });
   };
-  await writeAnswer(bench, run, 'approve', throughAws('ada'));
-  await wake(bench, run);
-  await drain(bench, chained(bench));
+  await writeDecision(harness, run, 'approve', throughAws('ada'));
+  await wake(harness, run);
+  await drain(harness, chained(harness));
 }
 
 async function failedClick(): Promise<void> {
-  const world = { ...openWorkbench().world(), signingSecret: () => Promise.reject(new Error('the planted cause')) };
+  const world = { ...createHarness().world(), signingSecret: () => Promise.reject(new Error('the planted cause')) };
   const headers = { 'x-slack-signature': `v0=${'0'.repeat(64)}`, 'x-slack-request-timestamp': String(world.clock.now() / 1000) };
   const event = { headers, body: 'payload=1' } as unknown as APIGatewayProxyEventV2;
   await lambdaHandler((_event, { log }) => handleInteraction({ ...world, log }, event))(event, contextOf('SlackInteraction'));

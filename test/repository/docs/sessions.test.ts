@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { play, playForLeaks } from '../../scenarios/play.ts';
 import { moveOf, readScenario, type Scenario } from '../../scenarios/scenario.ts';
-import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { fences, wordsOf } from './fences.ts';
 
 const folder = join(import.meta.dirname, 'sessions');

@@ -22,7 +22,7 @@ interface Verdict {
 }
 
 /** Runs the project's own rules over the folders of a tree. */
-function judge(tree: string, folders: string[]): Promise<Verdict> {
+function cruise(tree: string, folders: string[]): Promise<Verdict> {
   return new Promise((resolve, reject) => {
     const args = [tool, '--config', join(root, '.dependency-cruiser.cjs'), '--output-type', 'json', ...folders];
     execFile(process.execPath, args, { cwd: tree, maxBuffer: 64 * 1024 * 1024 }, (error, stdout, stderr) => {
@@ -60,14 +60,14 @@ function plant(imports: Readonly<Record<string, string>>): string {
   return tree;
 }
 
-const judgePlanted = (imports: Readonly<Record<string, string>>): Promise<Verdict> => {
+const cruisePlanted = (imports: Readonly<Record<string, string>>): Promise<Verdict> => {
   const folders = new Set(Object.keys(imports).map((file) => file.split('/')[0] ?? ''));
-  return judge(plant(imports), [...folders]);
+  return cruise(plant(imports), [...folders]);
 };
 
 describe('the dependency rules', () => {
   it('hold for the whole project', async () => {
-    const verdict = await judge(root, ['functions', 'infra', 'shared', 'events', 'test']);
+    const verdict = await cruise(root, ['functions', 'infra', 'shared', 'events', 'test']);
     expect(verdict.violations).toEqual([]);
     expect(verdict.modules).toBeGreaterThan(100);
   });
@@ -84,7 +84,7 @@ describe('the dependency rules', () => {
       ['no-engine-in-adapters', 'shared/adapters/clerk/write.ts', 'shared/model/ledger/entry.ts'],
       ['no-adapters-in-simulator', 'infra/simulator/neon/routes.ts', 'shared/adapters/neon/paths.ts'],
       ['emulators-only-in-cli', 'infra/app.ts', 'infra/local/ports.ts'],
-      ['no-infra-in-handlers', 'functions/line-worker/handler.ts', 'infra/timing.ts'],
+      ['no-infra-in-handlers', 'functions/line-worker/handler.ts', 'infra/constructs/timing.ts'],
       ['no-tests-in-product', 'infra/stack.ts', 'test/support/ports/clock.ts'],
       ['small-webhooks', 'functions/github-webhook/handler.ts', 'shared/platform/through.ts', 'shared/adapters/vercel/env.ts'],
       // Upward imports: between layers, between subfolders, and from a subfolder to its parent.
@@ -94,7 +94,7 @@ describe('the dependency rules', () => {
       // Sibling folders with no listed order.
       ['layers', 'shared/render/terminal/report.ts', 'shared/render/slack/card.ts'],
     ] as const;
-    const verdict = await judgePlanted({
+    const verdict = await cruisePlanted({
       ...Object.fromEntries(offenders.map(([, from, to]) => [from, to])),
       'shared/platform/through.ts': 'shared/adapters/vercel/env.ts',
     });
@@ -102,7 +102,7 @@ describe('the dependency rules', () => {
   });
 
   it('accept allowed imports', async () => {
-    const verdict = await judgePlanted({
+    const verdict = await cruisePlanted({
       'shared/platform/queues.ts': '@aws-sdk/client-sqs',
       'shared/platform/github.ts': '@octokit/core',
       'shared/render/slack/card.ts': 'shared/render/text/labels.ts',
@@ -126,7 +126,7 @@ describe('the lint rule against circular imports', () => {
     const tree = plant({ 'shared/a.ts': 'shared/b.ts', 'shared/b.ts': 'shared/a.ts', 'shared/c.ts': 'shared/d.ts' });
     writeFileSync(join(tree, 'shared/d.ts'), "import type { y } from './c.ts';\nexport const x: typeof y | 1 = 1;\n");
     copyFileSync(join(root, 'biome.json'), join(tree, 'biome.json'));
-    expect(await circles(tree)).toEqual(['shared/a.ts', 'shared/b.ts']);
+    expect(await filesInCycles(tree)).toEqual(['shared/a.ts', 'shared/b.ts']);
   });
 });
 
@@ -135,7 +135,7 @@ const findings = z.object({
 });
 
 /** Files that Biome reports in an import cycle. */
-function circles(tree: string): Promise<string[]> {
+function filesInCycles(tree: string): Promise<string[]> {
   return new Promise((resolve, reject) => {
     const args = [
       join(root, 'node_modules/@biomejs/biome/bin/biome'),

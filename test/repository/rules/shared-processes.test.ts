@@ -14,7 +14,7 @@ test.each([
   expect(needsOwnProcess('shared/a.test.ts', line)).toBe(true);
 });
 
-test.each(["vi.spyOn(bench.secrets, 'get');", "expect(process.env['A'] === 'b');", "({ PATH: process.env['PATH'] });"])(
+test.each(["vi.spyOn(harness.secrets, 'get');", "expect(process.env['A'] === 'b');", "({ PATH: process.env['PATH'] });"])(
   'a file with %s shares a process',
   (line) => {
     expect(needsOwnProcess('shared/a.test.ts', line)).toBe(false);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { busySeconds } from '../../../shared/lifecycle/control/busy-provider.ts';
-import { type ClockedCloud, openCloud } from '../../support/house/cloud.ts';
+import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { createFixture, type ScenarioFixture } from '../fixture.ts';
 import { leakScan } from '../leaks.ts';
 import { code } from '../moves/github.ts';

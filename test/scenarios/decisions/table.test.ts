@@ -7,8 +7,8 @@ import type { Person } from '../../../shared/model/approval/decision.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import type { CodeHost, Permission } from '../../../shared/ports/code-host.ts';
 import { freeze } from '../../../shared/store/freezes/freeze.ts';
-import { askedRun, principalOf, putPolicy, wake, writeAnswer } from '../../support/ports/people.ts';
-import { commitOf, openWorkbench, repository, type Workbench } from '../../support/ports/workbench.ts';
+import { principalOf, putPolicy, runAwaitingApproval, wake, writeDecision } from '../../support/harness/approvals.ts';
+import { commitOf, createHarness, type Harness, repository } from '../../support/harness/harness.ts';
 
 const roles = z.record(z.string(), z.enum(['admin', 'maintain', 'write', 'triage', 'read', 'none']));
 const github = z.strictObject({
@@ -68,21 +68,21 @@ function policyOf({ production, others }: Row): string {
   return JSON.stringify({ version: 1, environments: { nowhere: { approvers: everybody.map(approver) }, ...environments } });
 }
 
-function configureGitHub({ code }: Workbench, { roles: now = {}, bots = [], teams = {} }: z.output<typeof github>): void {
+function configureGitHub({ code }: Harness, { roles: now = {}, bots = [], teams = {} }: z.output<typeof github>): void {
   for (const [login, role] of Object.entries(now)) code.people.set(login, role);
   for (const login of bots) code.bots.add(login);
   for (const [team, members] of Object.entries(teams)) code.teams.set(team, members);
 }
 
-async function applyPrecondition(bench: Workbench, run: Run, what: Row['before']): Promise<void> {
+async function applyPrecondition(harness: Harness, run: Run, what: Row['before']): Promise<void> {
   const by = { name: 'mona', through: 'github' } as const;
-  const at = new Date(bench.clock.now()).toISOString();
+  const at = new Date(harness.clock.now()).toISOString();
   if (what === 'frozen')
-    await freeze({ table: bench.memory.table, ids: bench.world().ids }, repository.id, 'production', { by, start: 'word', at }, '1h', 'year end');
-  if (what === 'broken') putPolicy(bench, '{ version: 1, environments: [');
-  if (what === 'expired') bench.clock.advance((run.question?.expiresAt ?? 0) - bench.clock.now() + 1);
-  if (what === 'superseded') bench.clock.advance(1000);
-  if (what === 'superseded') await askedRun(bench, [{ id: 'a', things: { x: '2' } }], 'two', { environment: run.environment, scope: run.scope });
+    await freeze({ table: harness.memory.table, ids: harness.world().ids }, repository.id, 'production', { by, start: 'word', at }, '1h', 'year end');
+  if (what === 'broken') putPolicy(harness, '{ version: 1, environments: [');
+  if (what === 'expired') harness.clock.advance((run.question?.expiresAt ?? 0) - harness.clock.now() + 1);
+  if (what === 'superseded') harness.clock.advance(1000);
+  if (what === 'superseded') await runAwaitingApproval(harness, [{ id: 'a', things: { x: '2' } }], 'two', { environment: run.environment, scope: run.scope });
 }
 
 function personOf({ by, through, as }: z.output<typeof decisionSchema>): Person {
@@ -91,18 +91,18 @@ function personOf({ by, through, as }: z.output<typeof decisionSchema>): Person 
 }
 
 /** Submits and evaluates the decisions one at a time. */
-async function play(bench: Workbench, run: Run, decisions: Row['decisions']): Promise<Run> {
+async function play(harness: Harness, run: Run, decisions: Row['decisions']): Promise<Run> {
   for (const one of decisions) {
-    await writeAnswer(bench, run, one.verdict, personOf(one));
-    configureGitHub(bench, one.meanwhile ?? {});
+    await writeDecision(harness, run, one.verdict, personOf(one));
+    configureGitHub(harness, one.meanwhile ?? {});
     const failLookup = (method: keyof CodeHost) => {
       if (method === one.down) throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'GitHub does not answer' });
     };
-    bench.code.onAsk = one.down ? failLookup : undefined;
-    await wake(bench, run);
-    await bench.quiet();
+    harness.code.onAsk = one.down ? failLookup : undefined;
+    await wake(harness, run);
+    await harness.quiet();
   }
-  return bench.run(run.id);
+  return harness.run(run.id);
 }
 
 describe('the decision table', () => {
@@ -112,24 +112,24 @@ describe('the decision table', () => {
   });
 
   test.each(table.map((one) => [one.row, one] as const))('%s', async (_name, one) => {
-    const bench = openWorkbench(one.stack);
-    putPolicy(bench, policyOf(one));
-    configureGitHub(bench, { roles: defaultRoles });
-    configureGitHub(bench, one.github);
-    bench.code.authors.set(commitOf('one'), one.run.author);
+    const harness = createHarness(one.stack);
+    putPolicy(harness, policyOf(one));
+    configureGitHub(harness, { roles: defaultRoles });
+    configureGitHub(harness, one.github);
+    harness.code.authors.set(commitOf('one'), one.run.author);
     const { environment, writes, by } = one.run;
     const changes = [{ id: 'a', things: { x: '1' }, ...(writes && { environment: writes }) }];
     const scope = environment === 'production' ? 'main' : 'branch-x';
-    const pending = await askedRun(bench, changes, 'one', { environment, scope, ...(by && { triggeredBy: by }) });
+    const pending = await runAwaitingApproval(harness, changes, 'one', { environment, scope, ...(by && { triggeredBy: by }) });
     expect(pending.phase).toBe('awaiting');
-    await applyPrecondition(bench, pending, one.before);
+    await applyPrecondition(harness, pending, one.before);
 
-    const result = await play(bench, pending, one.decisions);
+    const result = await play(harness, pending, one.decisions);
 
     expect(result.phase === 'awaiting' ? 'awaiting' : result.outcome).toBe(one.is);
-    expect(bench.provider.writes).toHaveLength(one.is === 'complete' ? 1 : 0);
+    expect(harness.provider.writes).toHaveLength(one.is === 'complete' ? 1 : 0);
     expect(result.approvals?.by ?? []).toEqual(one.is === 'awaiting' && one.before === undefined ? one.approved : (result.approvals?.by ?? []));
-    const refusals = bench.logged.filter(({ message }) => message === 'decision ignored').map(({ fields = {} }) => [fields['person'], fields['code']]);
+    const refusals = harness.logged.filter(({ message }) => message === 'decision ignored').map(({ fields = {} }) => [fields['person'], fields['code']]);
     expect(Object.fromEntries(refusals)).toEqual(one.refused);
   });
 });

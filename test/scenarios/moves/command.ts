@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Said } from '../../../events/line-command.ts';
+import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { RecordDecision } from '../../../functions/cli/backends/backend.ts';
 import { type CommandRequest, sendCommand, waitForCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal, waitUntilEvaluated } from '../../../functions/cli/backends/remote/decisions.ts';
@@ -60,7 +60,7 @@ import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
-import { stackAs } from '../../support/ports/cli-api.ts';
+import { stackAs } from '../../support/harness/cli-api.ts';
 import { drainQueues, type Outcome, planPath, principalOf, requestedDigests, type ScenarioFixture } from '../fixture.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
@@ -229,7 +229,12 @@ function fetched({ house }: ScenarioFixture): string | undefined {
 
 const recreated = ({ recreate }: Invocation) => (recreate ? { recreate: [...recreate] } : {});
 
-async function start(fixture: ScenarioFixture, invocation: Invocation & { command: RunCommand }, step: Step, said?: Said): Promise<CommandResult> {
+async function start(
+  fixture: ScenarioFixture,
+  invocation: Invocation & { command: RunCommand },
+  step: Step,
+  said?: LineCommandRequest,
+): Promise<CommandResult> {
   const { command: intent, reconcile, plan: path } = invocation;
   const where = whereabouts(fixture, invocation);
   const told = { ...ledgerOptions(invocation), ...recreated(invocation) };
@@ -251,7 +256,7 @@ async function startHere(
   invocation: Invocation & { command: RunCommand },
   where: ReturnType<typeof whereabouts>,
   step: Step,
-  said?: Said,
+  said?: LineCommandRequest,
 ): Promise<CommandResult> {
   const { command: intent, reconcile, local } = invocation;
   const store = storeOf(fixture);

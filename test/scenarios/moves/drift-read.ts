@@ -22,7 +22,7 @@ import { createRedactor, type Redactor } from '../../../shared/redact/redactor.t
 import { createRun } from '../../../shared/store/runs/create-run.ts';
 import { readFindings } from '../../../shared/store/scans/store-findings.ts';
 import { scopeKey } from '../../../shared/table/keys.ts';
-import { stackAs } from '../../support/ports/cli-api.ts';
+import { stackAs } from '../../support/harness/cli-api.ts';
 import { drainQueues, planPath, type ScenarioFixture } from '../fixture.ts';
 import type { Step } from '../scenario.ts';
 

@@ -1,7 +1,7 @@
 /** Slack button clicks. */
 import { z } from 'zod';
 import { pressed, type SlackRequest, signed } from '../../../infra/simulator/slack/press.ts';
-import { signingSecret } from '../../support/house/house.ts';
+import { signingSecret } from '../../support/harness/cloud-harness.ts';
 import { drainQueues, type Outcome, type ScenarioFixture } from '../fixture.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { faults, idsOf, tell, tellId } from './enumerate.ts';
+import { type InvariantCoverage, invariants } from './coverage.ts';
+import { faults, idsOf, runById, runScenario } from './enumerate.ts';
 import { nameOf } from './gate.ts';
-import { invariants, type Judged } from './judged.ts';
-import { stories } from './stories/stories.ts';
+import { scenarios } from './scenarios/all.ts';
 
 /** Sampling interval. `npm run test:crash` runs every id. */
 const every = 239;
 
-const judged: Judged[] = [];
+const judged: InvariantCoverage[] = [];
 
-describe.each(stories.map((story) => [story.name, story] as const))('%s', (_name, story) => {
+describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_name, story) => {
   test(`${story.about} I1 to I12 hold without faults`, async () => {
-    const { broken, trace, ...told } = await tell(story);
+    const { broken, trace, ...told } = await runScenario(story);
     judged.push(told.judged);
     expect(broken).toEqual([]);
     expect(trace.length).toBeGreaterThan(50);
@@ -21,7 +21,7 @@ describe.each(stories.map((story) => [story.name, story] as const))('%s', (_name
     const broken: string[] = [];
     for (const [at, id] of (await idsOf(story)).entries()) {
       if (at % every !== 0) continue;
-      for (const sentence of (await tellId(id)).broken) broken.push(`${id}: ${sentence}`);
+      for (const sentence of (await runById(id)).broken) broken.push(`${id}: ${sentence}`);
     }
     expect(broken).toEqual([]);
   });
@@ -32,7 +32,7 @@ test('every invariant is exercised by a scenario', () => {
 });
 
 test('lists over 3,000 unique ids covering every port and fault', async () => {
-  const ids = (await Promise.all(stories.map(idsOf))).flat();
+  const ids = (await Promise.all(scenarios.map(idsOf))).flat();
   expect(new Set(ids).size).toBe(ids.length);
   expect(ids.length).toBeGreaterThan(3_000);
   const ports = new Set(ids.map((id) => /\/\d+-(\w+)\./.exec(id)?.[1]));
@@ -41,35 +41,35 @@ test('lists over 3,000 unique ids covering every port and fault', async () => {
 });
 
 test('a malformed id gets an error with the expected format', async () => {
-  await expect(tellId('no-story/001-table.get/lost')).rejects.toThrow(/there are first-apply, update/);
-  await expect(tellId('update/first/lost')).rejects.toThrow(/--list/);
+  await expect(runById('no-story/001-table.get/lost')).rejects.toThrow(/there are first-apply, update/);
+  await expect(runById('update/first/lost')).rejects.toThrow(/--list/);
 });
 
 describe('an id is rejected', () => {
   test('when the scenario has no such call', async () => {
-    await expect(tellId('update/9999-table.get/lost')).rejects.toThrow(/update has no call 9999: its last one is \d+/);
+    await expect(runById('update/9999-table.get/lost')).rejects.toThrow(/update has no call 9999: its last one is \d+/);
   });
 
   test('when a different call is now at that position', async () => {
-    await expect(tellId('update/000-chat.update/lost')).rejects.toThrow(/call 0 of update is table.write by now, and not chat.update/);
+    await expect(runById('update/000-chat.update/lost')).rejects.toThrow(/call 0 of update is table.write by now, and not chat.update/);
   });
 
   test('when it is not spelled as in the list', async () => {
-    await expect(tellId('update/0-table.write/lost')).rejects.toThrow(/--list/);
-    await expect(tellId('update/000-table.write/dropped')).rejects.toThrow(/of before, after/);
+    await expect(runById('update/0-table.write/lost')).rejects.toThrow(/--list/);
+    await expect(runById('update/000-table.write/dropped')).rejects.toThrow(/of before, after/);
   });
 });
 
 test('a pause that never happens is reported as not injected', async () => {
   const { story, at } = await aWrite();
-  expect((await tell(story, { at, fault: 'paused' })).befell).toBe(true);
+  expect((await runScenario(story, { at, fault: 'paused' })).befell).toBe(true);
   // Every remaining call counts as already sent.
-  expect((await tell({ ...story, guardedByTime: () => true }, { at, fault: 'paused' })).befell).toBe(false);
+  expect((await runScenario({ ...story, guardedByTime: () => true }, { at, fault: 'paused' })).befell).toBe(false);
 });
 
 /** A scenario and the position of a provider write in it. */
 async function aWrite() {
-  const story = stories[1] as (typeof stories)[number];
-  const { trace } = await tell(story);
+  const story = scenarios[1] as (typeof scenarios)[number];
+  const { trace } = await runScenario(story);
   return { story, at: trace.findIndex(({ call }) => nameOf(call) === 'provider.send' && call.about.includes('PATCH')) };
 }

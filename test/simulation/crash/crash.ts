@@ -9,21 +9,21 @@ import { cases } from './cases/cases.ts';
 import { faults, idsOf } from './enumerate.ts';
 import { everyPair } from './pairs.ts';
 import type { Verdict } from './replay.ts';
+import { caseId, runAny } from './run-any.ts';
+import { scenarios } from './scenarios/all.ts';
 import { playSeed, seedId, seedOf } from './seeds.ts';
 import { stepText } from './simulator.ts';
-import { stories } from './stories/stories.ts';
-import { judgedText, tableOf } from './table.ts';
-import { caseId, tellAny } from './tell-any.ts';
+import { coverageText, tableOf } from './table.ts';
 
-const usualSeeds = 500;
+const defaultSeeds = 500;
 
 const usage = `usage: npm run test:crash -- [--list] [--id <id>] [--case <id>] [--story <name>]… [--every <n>] [--seed <n>] [--seeds <n>] [--from <n>]
 
-  (nothing)   every id of every story, every pair of workers, every case, and ${usualSeeds} seeds, in ${availableParallelism()} threads
+  (nothing)   every id of every story, every pair of workers, every case, and ${defaultSeeds} seeds, in ${availableParallelism()} threads
   --list      prints the ids, one a line, and tells none
   --id X      run one id and print its port calls
   --case N    run one counterexample case
-  --story S   only this scenario: ${stories.map(({ name }) => name).join(', ')}
+  --story S   only this scenario: ${scenarios.map(({ name }) => name).join(', ')}
   --every N   only every Nth id; not a multiple of ${faults.length}, the number of faults
   --seed N    run one seed and print its faults and port calls
   --seeds N   run N seeds instead of ids
@@ -76,36 +76,36 @@ function numberOf(name: 'every' | 'seed' | 'seeds' | 'from', least: number, text
 const every = numberOf('every', 1);
 // Ids cycle through the faults, so such an interval would always sample the same fault.
 if (every > 1 && every % faults.length === 0) refuse(`--every ${every} is a multiple of ${faults.length}, so it would sample only one fault`);
-for (const name of options.story) if (!stories.some((one) => one.name === name)) refuse(`there is no scenario ${name}`);
-if (options.id !== undefined) await tellOne(options.id);
-else if (options.case !== undefined) await tellOne(caseId(options.case));
-else if (options.seed !== undefined) await tellSeed(numberOf('seed', 0));
-else await tellMany();
+for (const name of options.story) if (!scenarios.some((one) => one.name === name)) refuse(`there is no scenario ${name}`);
+if (options.id !== undefined) await runOne(options.id);
+else if (options.case !== undefined) await runOne(caseId(options.case));
+else if (options.seed !== undefined) await runSeed(numberOf('seed', 0));
+else await runMany();
 
-async function tellOne(id: string): Promise<void> {
-  const told = await tellAny(id).catch((error: Error) => refuse(error.message));
+async function runOne(id: string): Promise<void> {
+  const told = await runAny(id).catch((error: Error) => refuse(error.message));
   print(`${told.trace.map(stepText).join('\n')}\n\n`);
-  judged(id, told);
+  printVerdict(id, told);
 }
 
-async function tellSeed(seed: number): Promise<void> {
+async function runSeed(seed: number): Promise<void> {
   const played = await playSeed(seed);
   print(`${played.trace.map(stepText).join('\n')}\n\n${played.moves.join('\n')}\n\n`);
-  judged(seedId(seed), played);
+  printVerdict(seedId(seed), played);
 }
 
-function judged(id: string, { broken, deliveries, befell }: Omit<Verdict, 'id'>): void {
+function printVerdict(id: string, { broken, deliveries, befell }: Omit<Verdict, 'id'>): void {
   const held = befell ? 'passed' : 'passed, but ended before the fault was injected';
   print(broken.length === 0 ? `${id}: ${held}, after ${deliveries} deliveries\n` : `${id} is broken:\n  ${broken.join('\n  ')}\n`);
   process.exitCode = broken.length === 0 ? 0 : 1;
 }
 
-function again(id: string): string {
+function replayCommand(id: string): string {
   return `npm run test:crash -- ${seedOf(id) === undefined ? `--id '${id}'` : `--seed ${seedOf(id)}`}`;
 }
 
-async function tellMany(): Promise<void> {
-  const chosen = stories.filter(({ name }) => options.story.length === 0 || options.story.includes(name));
+async function runMany(): Promise<void> {
+  const chosen = scenarios.filter(({ name }) => options.story.length === 0 || options.story.includes(name));
   const ids: string[] = [];
   for (const story of chosen) ids.push(...(await idsOf(story)));
   if (options.story.length === 0) ids.push(...(await everyPair()), ...cases.map(({ id }) => caseId(id)));
@@ -115,7 +115,7 @@ async function tellMany(): Promise<void> {
     return;
   }
   const from = numberOf('from', 0);
-  const seeds = Array.from({ length: options.seeds === undefined ? (options.story.length > 0 ? 0 : usualSeeds) : numberOf('seeds', 1) }, (_, at) =>
+  const seeds = Array.from({ length: options.seeds === undefined ? (options.story.length > 0 ? 0 : defaultSeeds) : numberOf('seeds', 1) }, (_, at) =>
     seedId(from + at),
   );
   const verdicts = await inThreads(options.seeds === undefined ? [...some, ...seeds] : seeds);
@@ -123,7 +123,7 @@ async function tellMany(): Promise<void> {
   const broken = verdicts.filter((one) => one.broken.length > 0);
   const most = verdicts.reduce((one, other) => (other.deliveries > one.deliveries ? other : one));
   const idle = verdicts.filter((one) => one.broken.length === 0 && !one.befell).length;
-  print(`\n${judgedText(verdicts)}\n`);
+  print(`\n${coverageText(verdicts)}\n`);
   print(
     `\n${verdicts.length - broken.length - idle} passed, ${broken.length} failed, ${idle} not injected; at most ${most.deliveries} deliveries (${most.id})\n`,
   );
@@ -137,7 +137,7 @@ async function inThreads(ids: readonly string[]): Promise<Verdict[]> {
   const begun = performance.now();
   const told = (verdict: Verdict): void => {
     verdicts.push(verdict);
-    if (verdict.broken.length > 0) print(`\n${verdict.id}\n  ${verdict.broken.join('\n  ')}\n  again: ${again(verdict.id)}\n`);
+    if (verdict.broken.length > 0) print(`\n${verdict.id}\n  ${verdict.broken.join('\n  ')}\n  again: ${replayCommand(verdict.id)}\n`);
     const progress = `${verdicts.length} of ${ids.length}, ${((performance.now() - begun) / 1000).toFixed(0)} s`;
     if (process.stderr.isTTY && verdicts.length % 50 === 0) say(`\r${progress} `);
     else if (!process.stderr.isTTY && verdicts.length % 2_500 === 0) say(`${progress}\n`);

@@ -1,24 +1,24 @@
 /** Enumerates and runs every combination of scenario, port call and fault. */
-import { houseTiming } from '../../support/house/house.ts';
+import { deployedTiming } from '../../support/harness/cloud-harness.ts';
 import type { Fault } from './gate.ts';
 import { nameOf } from './gate.ts';
+import { collectResult, type SimulationResult } from './result.ts';
+import { type CrashScenario, finishScenario, type ReleaseTarget } from './scenario.ts';
+import { scenarios } from './scenarios/all.ts';
 import { openSimulator } from './simulator.ts';
-import { stories } from './stories/stories.ts';
-import { ending, type Story, type Where } from './story.ts';
-import { type Told, toldOf } from './told.ts';
 
 export const faults: readonly Fault[] = ['before', 'after', 'lost', 'unsent', 'twice', 'paused', 'overtaken'];
 
 /** For these faults, clocks are as slow as allowed before the fault and as fast as allowed after it. */
 const clocksApart: readonly Fault[] = ['before', 'after', 'paused', 'overtaken'];
 
-const mostOff = houseTiming.skew;
+const maxSkewMs = deployedTiming.skew;
 
 /** An unavailable provider or secret store may legitimately fail a run. */
 const mayFail = (fault: Fault | undefined, call: string | undefined): boolean =>
   (fault === 'lost' || fault === 'unsent') && /^(provider|secrets)\./.test(call ?? '');
 
-export interface Befalling {
+export interface FaultInjection {
   /** Zero-based index of the call. */
   readonly at: number;
   readonly fault: Fault;
@@ -27,16 +27,16 @@ export interface Befalling {
 }
 
 /** Runs a scenario with at most one fault. @throws Error if the scenario never makes that call. */
-export async function tell(story: Story, one?: Befalling): Promise<Told> {
+export async function runScenario(story: CrashScenario, one?: FaultInjection): Promise<SimulationResult> {
   const simulator = openSimulator(story.world?.());
   let before = 0;
   let after: number | undefined;
   let call: string | undefined;
-  const told = await toldOf(
+  const told = await collectResult(
     simulator,
     async () => {
       simulator.guardedByTime = story.guardedByTime ?? (() => false);
-      if (one && clocksApart.includes(one.fault)) simulator.skew = () => (call === undefined ? -mostOff : mostOff);
+      if (one && clocksApart.includes(one.fault)) simulator.skew = () => (call === undefined ? -maxSkewMs : maxSkewMs);
       await story.before?.(simulator);
       before = simulator.trace.length;
       simulator.fate = (next, number) => {
@@ -44,7 +44,7 @@ export async function tell(story: Story, one?: Befalling): Promise<Told> {
         call = nameOf(next);
         return one.call === undefined || one.call === call ? one.fault : undefined;
       };
-      let by: Where | undefined;
+      let by: ReleaseTarget | undefined;
       simulator.meanwhile = async () => {
         by = await story.overtake(simulator);
       };
@@ -53,7 +53,7 @@ export async function tell(story: Story, one?: Befalling): Promise<Told> {
       simulator.skew = () => 0;
       // There is no such call.
       if (one && (call === undefined || (one.call ?? call) !== call)) return [];
-      return ending(simulator, story, { fault: one?.fault, call, mayFail: mayFail(one?.fault, call), overtaken: one?.fault === 'overtaken', by });
+      return finishScenario(simulator, story, { fault: one?.fault, call, mayFail: mayFail(one?.fault, call), overtaken: one?.fault === 'overtaken', by });
     },
     () => one === undefined || simulator.trace.some(({ fault }) => fault !== undefined),
   );
@@ -64,39 +64,39 @@ export async function tell(story: Story, one?: Befalling): Promise<Told> {
   return { ...told, trace };
 }
 
-const idOf = (story: Story, at: number, call: string, fault: Fault): string => `${story.name}/${String(at).padStart(3, '0')}-${call}/${fault}`;
+const idOf = (story: CrashScenario, at: number, call: string, fault: Fault): string => `${story.name}/${String(at).padStart(3, '0')}-${call}/${fault}`;
 
 /** One id per call and fault, in order. */
-export async function idsOf(story: Story): Promise<string[]> {
-  const { trace, broken } = await tell(story);
+export async function idsOf(story: CrashScenario): Promise<string[]> {
+  const { trace, broken } = await runScenario(story);
   if (broken.length > 0) throw new Error(`${story.name} fails without any fault: ${broken.join('; ')}`);
   return trace.flatMap(({ call }, at) => faults.map((fault) => idOf(story, at, nameOf(call), fault)));
 }
 
-function storyNamed(name: string | undefined): Story {
-  const story = stories.find((one) => one.name === name);
-  if (!story) throw new Error(`there is no scenario ${name}: there are ${stories.map((one) => one.name).join(', ')}`);
+function findScenario(name: string | undefined): CrashScenario {
+  const story = scenarios.find((one) => one.name === name);
+  if (!story) throw new Error(`there is no scenario ${name}: there are ${scenarios.map((one) => one.name).join(', ')}`);
   return story;
 }
 
 /** @throws Error if the id is malformed or no longer matches the scenario's calls. */
-export async function tellId(id: string): Promise<Told> {
+export async function runById(id: string): Promise<SimulationResult> {
   const [, name, number, call, said] = /^([^/]+)\/(\d+)-([^/]+)\/(\w+)$/.exec(id) ?? [];
-  const story = storyNamed(name ?? id.split('/')[0]);
+  const story = findScenario(name ?? id.split('/')[0]);
   const fault = faults.find((one) => one === said);
   if (!fault || call === undefined || id !== idOf(story, Number(number), call, fault))
     throw new Error(`${id} is no id: one is ${story.name}/017-table.write/lost, of ${faults.join(', ')}, and --list prints all of them`);
-  return tell(story, { at: Number(number), call, fault });
+  return runScenario(story, { at: Number(number), call, fault });
 }
 
 /** Injects a fault at the nth (zero-based) call matching `port.method` and optional argument text. */
-export async function tellNamed(name: string, at?: string, fault?: Fault, nth = 0): Promise<Told> {
-  const story = storyNamed(name);
-  if (at === undefined || fault === undefined) return tell(story);
+export async function runWithFaultAt(name: string, at?: string, fault?: Fault, nth = 0): Promise<SimulationResult> {
+  const story = findScenario(name);
+  if (at === undefined || fault === undefined) return runScenario(story);
   const [called, ...texts] = at.split(' ');
-  const { trace } = await tell(story);
+  const { trace } = await runScenario(story);
   const places = trace.flatMap(({ call }, number) => (nameOf(call) === called && call.about.includes(texts.join(' ')) ? [number] : []));
   const place = places[nth];
   if (place === undefined) throw new Error(`${name} has no call ${at}`);
-  return tell(story, { at: place, fault });
+  return runScenario(story, { at: place, fault });
 }

@@ -3,13 +3,13 @@ import { itemRegistry } from '../../performance/bench/domain/item-op.ts';
 import { itemProvider } from '../../performance/bench/domain/item-provider.ts';
 import { linesOf } from '../../performance/bench/domain/runs.ts';
 import { playOut, simulatedWaits } from '../../performance/bench/domain/simulated-time.ts';
+import { commitOf, createHarness, type Harness, planOf, planPath, repository } from '../../support/harness/harness.ts';
 import { fairQueue } from '../../support/ports/fair-queue.ts';
-import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench } from '../../support/ports/workbench.ts';
 
 /** The slowdown allowed with fair queues while another repository floods them. */
 const factor = 2;
 
-const plan = (name: string, lines: number): string => planOf(linesOf(name, lines).map((line) => ({ adapter: 'bench', op: 'item', ...line })));
+const plan = (name: string, lines: number): string => planOf(linesOf(name, lines).map((line) => ({ adapter: 'harness', op: 'item', ...line })));
 
 const floods = '9001';
 
@@ -17,7 +17,7 @@ const floods = '9001';
 async function tookBeside(flooded: boolean, order: 'fair' | 'first-come', repositories: readonly string[]): Promise<number> {
   const waits = simulatedWaits(() => workbench.clock.now());
   const provider = itemProvider({ now: () => workbench.clock.now() }, () => waits.wait(300));
-  const workbench: Workbench = openWorkbench('embedded', { registry: itemRegistry, provider: provider.http });
+  const workbench: Harness = createHarness('embedded', { registry: itemRegistry, provider: provider.http });
   const queue = fairQueue(workbench.queues, workbench.clock.now, order);
   const start = (name: string, lines: number, id: string): Promise<string> => {
     workbench.code.commit(commitOf(name), planPath, plan(name, lines));
@@ -25,7 +25,7 @@ async function tookBeside(flooded: boolean, order: 'fair' | 'first-come', reposi
   };
   if (flooded) await start('flood', 600, floods);
   const small = await Promise.all(repositories.map((id) => start(`small-${id}`, 10, id)));
-  const deliver = (message: Parameters<Workbench['deliver']>[0]): Promise<void> => workbench.deliver(message).finally(() => queue.done(message));
+  const deliver = (message: Parameters<Harness['deliver']>[0]): Promise<void> => workbench.deliver(message).finally(() => queue.done(message));
   const begun = workbench.clock.now();
   await playOut({ ...workbench, queues: { ...workbench.queues, take: (name) => queue.take(name ?? 'control') }, deliver }, waits, { control: 10, lines: 10 });
   const ended = workbench.memory.items().filter((item) => small.some((id) => item.pk === `RUN#${id}`) && item['event'] === 'settled');

@@ -1,14 +1,14 @@
 /** Holds every port call until the test releases it or injects a fault. */
-import { Died, type Fates, fates, type Life } from '../../support/ports/mortal.ts';
+import { createFaultInjector, Died, type FaultInjector, type Invocation } from '../../support/faults/injector.ts';
 
 /**
  * `before`, `after`: the function crashes before or after the call takes effect. `lost`: the response is lost. `unsent`: the request is lost.
  * `twice`: the call is duplicated. `paused`: the function stalls for longer than a lease. `overtaken`: its whole run stalls while another run
  * takes the scope.
  */
-export type Fault = 'before' | 'after' | 'lost' | 'unsent' | 'twice' | Still;
+export type Fault = 'before' | 'after' | 'lost' | 'unsent' | 'twice' | Stall;
 
-export type Still = 'paused' | 'overtaken';
+export type Stall = 'paused' | 'overtaken';
 
 /** A call that a function is about to make. */
 export interface Call {
@@ -27,35 +27,35 @@ export const nameOf = ({ port, method }: Call): string => `${port}.${method}`;
 export const isWriteToProvider = ({ port, about }: Call): boolean => port === 'provider' && !about.includes('"method":"GET"');
 
 /** One invocation at the gate. */
-export interface Visitor {
+export interface GatedInvocation {
   readonly number: number;
   /** Held calls, in arrival order. */
   readonly standing: readonly Call[];
   /** Releases the first held call. */
-  let(fault?: Exclude<Fault, Still>): void;
+  let(fault?: Exclude<Fault, Stall>): void;
   /** Crashes the invocation, so that its later calls have no effect. */
   die(): void;
 }
 
 export interface Gate {
   /** Pass this to the harness to route its ports through the gate. */
-  readonly fates: Fates;
+  readonly fates: FaultInjector;
   /** The invocation that began last. */
-  newest(): Visitor;
+  newest(): GatedInvocation;
   /** How many invocations have begun. */
   count(): number;
 }
 
 interface Held {
   readonly call: Call;
-  readonly go: (fault: Exclude<Fault, Still> | undefined) => void;
+  readonly go: (fault: Exclude<Fault, Stall> | undefined) => void;
   readonly stop: (error: Error) => void;
 }
 
 export function openGate(): Gate {
-  const visitors: Visitor[] = [];
+  const visitors: GatedInvocation[] = [];
 
-  function life(): Life {
+  function life(): Invocation {
     const held: Held[] = [];
     const number = visitors.length;
     let dead = false;
@@ -80,7 +80,7 @@ export function openGate(): Gate {
 
     async function through(call: Call, effect: () => unknown, lost: () => Error | undefined): Promise<unknown> {
       if (dead) throw new Died(nameOf(call));
-      const fault = await new Promise<Exclude<Fault, Still> | undefined>((go, stop) => void held.push({ call, go, stop }));
+      const fault = await new Promise<Exclude<Fault, Stall> | undefined>((go, stop) => void held.push({ call, go, stop }));
       if (fault === 'before') {
         die();
         throw new Died(nameOf(call));
@@ -115,8 +115,8 @@ export function openGate(): Gate {
   }
 
   return {
-    fates: { ...fates(), life },
-    newest: () => visitors.at(-1) as Visitor,
+    fates: { ...createFaultInjector(), life },
+    newest: () => visitors.at(-1) as GatedInvocation,
     count: () => visitors.length,
   };
 }

@@ -1,5 +1,5 @@
 /** GitHub webhook payloads for the test repository. */
-import { commitOf, repository } from '../../support/ports/workbench.ts';
+import { commitOf, repository } from '../../support/harness/harness.ts';
 
 /** An event as GitHub sends it. */
 export interface Hook {

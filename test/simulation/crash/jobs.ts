@@ -1,10 +1,10 @@
 /** Every kind of line job and control step, for races between two workers. */
-import type { Mail } from '../../support/ports/redelivery.ts';
+import type { ReceivedMessage } from '../../support/ports/redelivery.ts';
 import { close, deliverDue, deliverUntil, isOfRun, line, open } from './cases/deliveries.ts';
 import { refused } from './cases/refused.ts';
+import { approveAll } from './scenario.ts';
+import { pushed } from './scenarios/approval.ts';
 import type { Simulator } from './simulator.ts';
-import { pushed } from './stories/approval.ts';
-import { approveAll } from './story.ts';
 import type { Worker } from './worker.ts';
 
 export interface Job {
@@ -30,7 +30,7 @@ const all = 'a,aa,b';
 
 const intake =
   (simulator: Simulator) =>
-  (mail: Mail): boolean =>
+  (mail: ReceivedMessage): boolean =>
     mail.queue === 'control' && !isOfRun(simulator)(mail);
 const lineOf = (simulator: Simulator, id: string, phase?: string): Promise<Worker> => deliverUntil(simulator, line(id, phase));
 const stepOf = (simulator: Simulator): Promise<Worker> => deliverUntil(simulator, isOfRun(simulator));
@@ -45,10 +45,10 @@ const failing =
   (times = Number.POSITIVE_INFINITY) =>
   async (simulator: Simulator): Promise<void> => {
     await open(simulator, chain);
-    simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused, times);
+    simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused, times);
   };
 
-const deployed = ({ bench }: Simulator): Promise<void> => bench.deployed('one', 'success');
+const deployed = ({ harness }: Simulator): Promise<void> => harness.deployed('one', 'success');
 
 async function resumed(simulator: Simulator): Promise<void> {
   await open(simulator, waiting);
@@ -60,7 +60,7 @@ const released = (simulator: Simulator): Promise<void> => pushed(simulator, 'one
 
 async function asked(simulator: Simulator): Promise<void> {
   await released(simulator);
-  await simulator.rest();
+  await simulator.runUntilIdle();
 }
 
 async function clicked(simulator: Simulator): Promise<void> {
@@ -74,7 +74,7 @@ const stateOf = (simulator: Simulator, step: string): Promise<Worker> =>
 
 async function closed(simulator: Simulator): Promise<void> {
   await open(simulator, chain);
-  await simulator.rest();
+  await simulator.runUntilIdle();
   await close(simulator);
 }
 

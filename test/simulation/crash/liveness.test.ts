@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { runsOf } from '../property/stage.ts';
+import { runsOf } from '../property/state.ts';
 import { pullHook } from './hooks.ts';
 import { openSimulator, type Simulator } from './simulator.ts';
 
@@ -12,22 +12,22 @@ const good = [
 const troubles: Readonly<Record<string, (simulator: Simulator) => Promise<void>>> = {
   'a scope whose provider always returns 500': async (simulator) => {
     const broken = new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message: 'The provider answers 500.' });
-    simulator.bench.provider.faults.fail(({ name }) => name === 'bad', broken, Number.POSITIVE_INFINITY);
-    simulator.bench.pull(8, 'bad', [{ id: 'bad', things: { bad: '1' } }]);
+    simulator.harness.provider.faults.fail(({ name }) => name === 'bad', broken, Number.POSITIVE_INFINITY);
+    simulator.harness.pull(8, 'bad', [{ id: 'bad', things: { bad: '1' } }]);
     await simulator.hook(pullHook('opened', 8, 'bad'));
   },
   'a scope whose lease is never released': async (simulator) => {
-    const { table } = simulator.bench.memory;
+    const { table } = simulator.harness.memory;
     const held = { holder: 'nobody', fence: 9, grantedAt: 0, expiresAt: Number.MAX_SAFE_INTEGER, sealedAt: 9, writeId: 'held' };
     await table.write({ pk: 'SCOPE#7101#main#preview#pr-8', sk: 'LEASE' }, { put: held }, { is: 'always' });
-    simulator.bench.pull(8, 'bad', [{ id: 'bad', things: { bad: '1' } }]);
+    simulator.harness.pull(8, 'bad', [{ id: 'bad', things: { bad: '1' } }]);
     await simulator.hook(pullHook('opened', 8, 'bad'));
   },
   'a flood of unreadable messages': async (simulator) => {
-    for (let at = 0; at < 20; at += 1) simulator.again({ queue: at % 2 === 0 ? 'control' : 'lines', message: { format: 99, junk: at } as never, at: 0 });
+    for (let at = 0; at < 20; at += 1) simulator.redeliver({ queue: at % 2 === 0 ? 'control' : 'lines', message: { format: 99, junk: at } as never, at: 0 });
   },
   'an invalid plan': async (simulator) => {
-    simulator.bench.pull(8, 'bad', [{ id: 'bad', things: { bad: { no: 'such form' } } }]);
+    simulator.harness.pull(8, 'bad', [{ id: 'bad', things: { bad: { no: 'such form' } } }]);
     await simulator.hook(pullHook('opened', 8, 'bad'));
   },
 };
@@ -36,15 +36,15 @@ const troubles: Readonly<Record<string, (simulator: Simulator) => Promise<void>>
 async function released(trouble?: (simulator: Simulator) => Promise<void>): Promise<{ readonly deliveries: number; readonly ms: number }> {
   const simulator = openSimulator();
   await trouble?.(simulator);
-  simulator.bench.pull(7, 'one', good);
-  const begun = simulator.bench.clock.now();
+  simulator.harness.pull(7, 'one', good);
+  const begun = simulator.harness.clock.now();
   await simulator.hook(pullHook('opened', 7, 'one'));
   for (let count = 0; count < 400; count += 1) {
-    const run = runsOf(simulator.bench).find(({ scope }) => scope === 'pr-7');
+    const run = runsOf(simulator.harness).find(({ scope }) => scope === 'pr-7');
     if (run?.phase === 'done') {
       expect(run.outcome).toBe('complete');
       const own = simulator.delivered.filter(({ message }) => 'run' in message && message.run === run.id);
-      return { deliveries: own.length, ms: simulator.bench.clock.now() - begun };
+      return { deliveries: own.length, ms: simulator.harness.clock.now() - begun };
     }
     await (await simulator.take()).run();
   }

@@ -5,9 +5,9 @@
 import { close, deliverDue, pastClaim, pastLease } from './cases/deliveries.ts';
 import { type Call, isWriteToProvider } from './gate.ts';
 import { type Job, jobs } from './jobs.ts';
+import { collectResult, type SimulationResult } from './result.ts';
+import { thingsAt } from './scenario.ts';
 import { openSimulator, type Simulator } from './simulator.ts';
-import { thingsAt } from './story.ts';
-import { type Told, toldOf } from './told.ts';
 
 /** How long the first worker stalls. */
 const pauses = { none: 0, claim: pastClaim, lease: pastLease } as const;
@@ -51,7 +51,7 @@ const secondsOf = (calls: readonly Call[], first: number): (number | 'end')[] =>
 export const everyPair = async (): Promise<string[]> => (await Promise.all(jobs.map(pairIds))).flat();
 
 /** @throws Error listing the valid forms if the id is unknown. */
-export async function playPair(id: string): Promise<Told> {
+export async function playPair(id: string): Promise<SimulationResult> {
   const [, name, first, second, pause] = /^pair\/([\w-]+)\/(\d+)-(\d+|end)\/(none|claim|lease)$/.exec(id) ?? [];
   const job = jobs.find((one) => one.name === name);
   if (!job)
@@ -60,11 +60,11 @@ export async function playPair(id: string): Promise<Told> {
     );
   const simulator = openSimulator();
   const met = { first: true, second: false };
-  const told = await toldOf(
+  const told = await collectResult(
     simulator,
     async () => {
       Object.assign(met, await meet(simulator, job, { first: Number(first), second: second === 'end' ? undefined : Number(second), pause: pause as Pause }));
-      return [...(met.first ? await end(simulator, job) : []), ...simulator.judge()];
+      return [...(met.first ? await end(simulator, job) : []), ...simulator.violations()];
     },
     () => met.second,
   );
@@ -87,9 +87,9 @@ async function meet(
   const mail = simulator.delivered.at(-1);
   for (let count = 0; count < at.first && one.at; count += 1) await one.step();
   const met = one.at !== undefined;
-  simulator.bench.clock.advance(pauses[at.pause]);
+  simulator.harness.clock.advance(pauses[at.pause]);
   if (!mail) throw new Error(`nothing was delivered before ${job.name}`);
-  simulator.again(mail);
+  simulator.redeliver(mail);
   const same = JSON.stringify(mail.message);
   const other = await simulator.take(({ message }) => JSON.stringify(message) === same);
   for (let count = 0; (at.second === undefined || count < at.second) && other.at; count += 1) await other.step();
@@ -105,15 +105,15 @@ async function meet(
 
 /** Checks the final provider state, and that a destroy leaves nothing. */
 async function end(simulator: Simulator, job: Job): Promise<string[]> {
-  const { bench } = simulator;
-  await simulator.rest();
+  const { harness } = simulator;
+  await simulator.runUntilIdle();
   await job.finish?.(simulator);
-  await simulator.rest();
-  const there = thingsAt(bench).join();
+  await simulator.runUntilIdle();
+  const there = thingsAt(harness).join();
   const broken = job.leaves.includes(there) ? [] : [`I2: it leaves ${there || 'nothing'}, and not ${job.leaves.join(' or ') || 'nothing'}`];
-  if (!bench.code.pulls.has(7)) return broken;
+  if (!harness.code.pulls.has(7)) return broken;
   await close(simulator);
-  await simulator.rest();
+  await simulator.runUntilIdle();
   simulator.ends.I8 += 1;
-  return [...broken, ...(thingsAt(bench).length === 0 ? [] : [`I8: after the destroy there is ${thingsAt(bench).join()}`])];
+  return [...broken, ...(thingsAt(harness).length === 0 ? [] : [`I8: after the destroy there is ${thingsAt(harness).join()}`])];
 }

@@ -1,14 +1,14 @@
 /** Runs concurrent functions under a seeded scheduler that picks the next call and its fault. Each seed is deterministic. */
 import { type Random, randomOf } from '../interleaving/random.ts';
-import { askedPeople, endAsked, push } from './asked-seeds.ts';
-import { type Fault, isWriteToProvider, type Still } from './gate.ts';
+import { approvalActions, finishApprovalSeed, push } from './approval-seeds.ts';
+import { type Fault, isWriteToProvider, type Stall } from './gate.ts';
 import { pullHook } from './hooks.ts';
+import { collectResult, type SimulationResult } from './result.ts';
+import { close, release, runFinalChecks } from './scenario.ts';
 import { openSimulator, type Simulator } from './simulator.ts';
-import { close, lastly, release } from './story.ts';
-import { type Told, toldOf } from './told.ts';
 import type { Worker } from './worker.ts';
 
-export interface Seeded extends Told {
+export interface Seeded extends SimulationResult {
   readonly seed: number;
   /** A readable log of actions and faults. */
   readonly moves: readonly string[];
@@ -17,11 +17,11 @@ export interface Seeded extends Told {
 export const seedId = (seed: number): string => `seed/${seed}`;
 export const seedOf = (id: string): number | undefined => (/^seed\/\d+$/.test(id) ? Number(id.slice('seed/'.length)) : undefined);
 
-const mostOff = 30_000;
+const maxSkewMs = 30_000;
 const mostWorkers = 4;
-const deadly: readonly Exclude<Fault, Still>[] = ['before', 'after', 'lost', 'unsent', 'twice'];
+const deadly: readonly Exclude<Fault, Stall>[] = ['before', 'after', 'lost', 'unsent', 'twice'];
 
-export interface Scene {
+export interface SeedState {
   readonly simulator: Simulator;
   readonly random: Random;
   readonly moves: string[];
@@ -34,7 +34,7 @@ export interface Scene {
 }
 
 /** Two to five lines, some using earlier outputs. Pull requests 7 and 8 may compete for a resource. */
-function planOf({ random, commits }: Scene, pull: number): object[] {
+function planOf({ random, commits }: SeedState, pull: number): object[] {
   const count = 2 + random.below(4);
   return Array.from({ length: count }, (_, at) => {
     const id = `l${at}`;
@@ -45,18 +45,18 @@ function planOf({ random, commits }: Scene, pull: number): object[] {
   });
 }
 
-async function commit(scene: Scene, pull: number): Promise<void> {
+async function commit(scene: SeedState, pull: number): Promise<void> {
   const { simulator, heads } = scene;
   const known = heads.get(pull);
   const name = `c${++scene.commits}`;
-  simulator.bench.pull(pull, name, planOf(scene, pull));
+  simulator.harness.pull(pull, name, planOf(scene, pull));
   heads.set(pull, name);
   scene.workers.push(await simulator.send(pullHook(known === undefined ? 'opened' : 'synchronize', pull, name)));
 }
 
-const isOpen = ({ simulator }: Scene, pull: number): boolean => simulator.bench.code.pulls.get(pull)?.open === true;
+const isOpen = ({ simulator }: SeedState, pull: number): boolean => simulator.harness.code.pulls.get(pull)?.open === true;
 
-type People = readonly ((scene: Scene) => Promise<string>)[];
+type People = readonly ((scene: SeedState) => Promise<string>)[];
 
 /** User actions on pull requests. */
 const ofPulls: People = [
@@ -72,7 +72,7 @@ const ofPulls: People = [
     const pull = scene.random.chance(0.5) ? 7 : 8;
     const head = scene.heads.get(pull);
     if (head === undefined) return 'nothing';
-    const { pulls } = scene.simulator.bench.code;
+    const { pulls } = scene.simulator.harness.code;
     const found = pulls.get(pull);
     if (!found) return 'nothing';
     pulls.set(pull, { ...found, open: !found.open });
@@ -84,10 +84,10 @@ const ofPulls: People = [
 /** Events common to all environments. */
 const anywhere: People = [
   async ({ simulator, random }) => {
-    const things = simulator.bench.provider.things();
+    const things = simulator.harness.provider.things();
     const thing = things.length === 0 ? undefined : random.one(things);
     if (!thing) return 'nothing is there to be removed';
-    simulator.bench.provider.remove(thing.name, thing.place);
+    simulator.harness.provider.remove(thing.name, thing.place);
     simulator.removed.add(thing.place === 'here' ? thing.name : `${thing.place}/${thing.name}`);
     return `${thing.name} is removed at the console`;
   },
@@ -95,7 +95,7 @@ const anywhere: People = [
     const mail = simulator.delivered.length === 0 ? undefined : random.one(simulator.delivered);
     if (mail) {
       const { dead: _dead, received: _received, ...copy } = mail;
-      simulator.again(copy, random.below(3) * 40);
+      simulator.redeliver(copy, random.below(3) * 40);
     }
     return 'a message comes again';
   },
@@ -107,7 +107,7 @@ const anywhere: People = [
 ];
 
 /** Releases one call of a running worker, possibly with a fault. */
-async function step({ random, workers, ...scene }: Scene & { faults: number }): Promise<number> {
+async function step({ random, workers, ...scene }: SeedState & { faults: number }): Promise<number> {
   const worker = random.one(workers);
   const fault = scene.faults > 0 && random.chance(0.02) ? random.one(deadly) : undefined;
   await worker.step(fault);
@@ -116,18 +116,18 @@ async function step({ random, workers, ...scene }: Scene & { faults: number }): 
 }
 
 /** Advances the clock by seconds or past any lease. Writes that passed their deadline check are completed first. */
-async function wait(scene: Scene): Promise<void> {
+async function wait(scene: SeedState): Promise<void> {
   const { simulator, random, workers } = scene;
   const long = random.chance(0.15);
   if (long) for (const worker of workers) while (worker.at && isWriteToProvider(worker.at)) await worker.step();
   const ms = long ? random.one([200_000, 700_000, 1_100_000]) : random.below(5_000);
-  simulator.bench.clock.advance(ms);
+  simulator.harness.clock.advance(ms);
   if (long) scene.moves.push(`${ms / 1000} s pass, with ${workers.filter(({ at }) => at).length} at work`);
 }
 
-async function interleave(scene: Scene, people: People, most: number): Promise<void> {
+async function interleave(scene: SeedState, people: People, most: number): Promise<void> {
   const { simulator, random, workers } = scene;
-  const { queues, clock } = simulator.bench;
+  const { queues, clock } = simulator.harness;
   let left = 3 + random.below(most);
   for (let turns = 0; turns < 1_500; turns += 1) {
     workers.splice(0, workers.length, ...workers.filter(({ at }) => at !== undefined));
@@ -148,35 +148,35 @@ async function interleave(scene: Scene, people: People, most: number): Promise<v
 export async function playSeed(seed: number): Promise<Seeded> {
   const random = randomOf(seed);
   const simulator = openSimulator();
-  const scene: Scene = { simulator, random, moves: [], workers: [], faults: 1 + random.below(3), commits: 0, heads: new Map() };
-  if (seed % 2 === 1) simulator.skew = () => random.below(2 * mostOff) - mostOff;
+  const scene: SeedState = { simulator, random, moves: [], workers: [], faults: 1 + random.below(3), commits: 0, heads: new Map() };
+  if (seed % 2 === 1) simulator.skew = () => random.below(2 * maxSkewMs) - maxSkewMs;
   const asked = seed % 3 === 2;
-  const told = await toldOf(simulator, async () => {
+  const told = await collectResult(simulator, async () => {
     await (asked ? push(scene) : commit(scene, 7));
-    await interleave(scene, [...(asked ? askedPeople : ofPulls), ...anywhere], asked ? 24 : 5);
+    await interleave(scene, [...(asked ? approvalActions : ofPulls), ...anywhere], asked ? 24 : 5);
     simulator.skew = () => 0;
-    await simulator.rest();
-    return asked ? endAsked(scene) : endPulls(scene);
+    await simulator.runUntilIdle();
+    return asked ? finishApprovalSeed(scene) : endPulls(scene);
   });
   return { ...told, seed, moves: scene.moves };
 }
 
 /** Closes pull request 8, releases 7 and runs the final checks. */
-async function endPulls(scene: Scene): Promise<readonly string[]> {
+async function endPulls(scene: SeedState): Promise<readonly string[]> {
   const { simulator } = scene;
   if (isOpen(scene, 8)) {
     await close(simulator, { pull: 8, commit: scene.heads.get(8) as string });
-    await simulator.rest();
+    await simulator.runUntilIdle();
   }
   if (!isOpen(scene, 7)) {
-    const pull = simulator.bench.code.pulls.get(7);
-    if (pull) simulator.bench.code.pulls.set(7, { ...pull, open: true });
+    const pull = simulator.harness.code.pulls.get(7);
+    if (pull) simulator.harness.code.pulls.set(7, { ...pull, open: true });
     await simulator.hook(pullHook('reopened', 7, scene.heads.get(7) as string));
-    await simulator.rest();
+    await simulator.runUntilIdle();
   }
   const where = { pull: 7, commit: scene.heads.get(7) as string };
   // Resources may have been deleted by hand after the last run.
   await release(simulator, where);
-  const broken = simulator.judge();
-  return broken.length > 0 ? broken : lastly(simulator, where);
+  const broken = simulator.violations();
+  return broken.length > 0 ? broken : runFinalChecks(simulator, where);
 }

@@ -1,4 +1,4 @@
-import type { ProviderHttp } from '../../../shared/model/op/op.ts';
+import type { ProviderHttp } from '../../../shared/model/op/call.ts';
 
 /** An existing list item that Lockkeeper does not manage. */
 export const theirs = 'https://theirs.example';

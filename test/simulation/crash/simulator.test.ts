@@ -7,16 +7,16 @@ const chain = [
   { id: 'b', things: { b: { from: 'a.id' } } },
 ];
 
-async function told(): Promise<{ trace: string[]; broken: string[]; names: string[] }> {
+async function simulate(): Promise<{ trace: string[]; broken: string[]; names: string[] }> {
   const simulator = openSimulator();
-  simulator.bench.pull(7, 'one', chain);
+  simulator.harness.pull(7, 'one', chain);
   await simulator.hook(pullHook('opened', 7, 'one'));
-  await simulator.rest();
-  return { trace: simulator.trace.map(stepText), broken: simulator.judge(), names: simulator.bench.provider.names() };
+  await simulator.runUntilIdle();
+  return { trace: simulator.trace.map(stepText), broken: simulator.violations(), names: simulator.harness.provider.names() };
 }
 
 test('the same scenario produces an identical trace', async () => {
-  const [one, other] = [await told(), await told()];
+  const [one, other] = [await simulate(), await simulate()];
   expect(one.trace).toEqual(other.trace);
   expect(one.broken).toEqual([]);
   expect(one.names.map((name) => name.split('=')[0])).toEqual(['a', 'b']);
@@ -27,13 +27,13 @@ test('the same scenario produces an identical trace', async () => {
 
 test('another worker finishes the message of a crashed one', async () => {
   const simulator = openSimulator();
-  simulator.bench.pull(7, 'one', chain);
+  simulator.harness.pull(7, 'one', chain);
   await simulator.hook(pullHook('opened', 7, 'one'));
   await (await simulator.take()).run();
   const worker = await simulator.take();
   await worker.until('table.write LEASE');
   worker.die();
-  await simulator.rest();
-  expect(simulator.judge()).toEqual([]);
-  expect(simulator.bench.provider.names().length).toBe(2);
+  await simulator.runUntilIdle();
+  expect(simulator.violations()).toEqual([]);
+  expect(simulator.harness.provider.names().length).toBe(2);
 });

@@ -4,36 +4,36 @@ import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
 import { type Press, type Pressed, pressed, signed } from '../../../infra/simulator/slack/press.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
+import { deployedTiming } from '../../support/harness/cloud-harness.ts';
 import { handlersOf, webhookSecret } from '../../support/harness/handlers.ts';
-import { houseTiming } from '../../support/house/house.ts';
-import { recordOf } from '../../support/house/mail.ts';
-import { answerIn, eventOf, signingSecret } from '../../support/ports/in-slack.ts';
-import { type Mail, putBack } from '../../support/ports/redelivery.ts';
-import { countedKeys } from '../../support/ports/stack-keys.ts';
-import type { Workbench, WorkbenchParts } from '../../support/ports/workbench.ts';
-import { openHouse } from '../property/house.ts';
+import type { Harness, HarnessOptions } from '../../support/harness/harness.ts';
+import { recordOf } from '../../support/harness/poller.ts';
+import { decisionIn, eventOf, signingSecret } from '../../support/harness/slack.ts';
+import { type ReceivedMessage, retryOrDeadLetter } from '../../support/ports/redelivery.ts';
+import { countedKeys } from '../../support/ports/test-keys.ts';
+import { createObservedHarness } from '../property/observed-harness.ts';
 import { always } from '../property/oracles/always.ts';
-import type { Seen } from '../property/stage.ts';
-import { leavesNothing } from './at-rest.ts';
-import { fellOver } from './fell-over.ts';
+import type { Observations } from '../property/state.ts';
 import { type Call, type Fault, isWriteToProvider, nameOf, openGate } from './gate.ts';
 import type { Hook } from './hooks.ts';
+import { isIdle } from './idle.ts';
+import { unexpectedErrors } from './unexpected-errors.ts';
 import { type Worker, workerOf } from './worker.ts';
 
 /** A custom `provider` is not observed; the caller must check its writes. */
-export interface SimulatorOptions extends Omit<WorkbenchParts, 'fates' | 'skewed'> {
+export interface SimulatorOptions extends Omit<HarnessOptions, 'fates' | 'skewed'> {
   /** Default: `deployed`. */
   readonly stack?: 'embedded' | 'deployed';
 }
 
-export interface Simulator extends Seen {
-  readonly bench: Workbench;
+export interface Simulator extends Observations {
+  readonly harness: Harness;
   /** Every call in order, with any injected fault. */
   readonly trace: { readonly call: Call; readonly fault: Fault | undefined; readonly what: string }[];
   /** Chooses a fault for calls that the test does not step through manually. */
   fate: (call: Call, number: number) => Fault | undefined;
   /** Matching messages are delayed until nothing else can run. */
-  hold: ((mail: Mail) => boolean) | undefined;
+  hold: ((mail: ReceivedMessage) => boolean) | undefined;
   /** Writes protected only by a deadline, in addition to provider writes. */
   guardedByTime: (call: Call) => boolean;
   /** Runs while a function is stalled by the `overtaken` fault. */
@@ -55,40 +55,40 @@ export interface Simulator extends Seen {
   /** Sends an arbitrary Slack payload. */
   interact(payload: object, what?: string): Promise<void>;
   /** Starts the next matching message's worker, paused before its first call. @throws Error if none matches. */
-  take(match?: (mail: Mail) => boolean): Promise<Worker>;
+  take(match?: (mail: ReceivedMessage) => boolean): Promise<Worker>;
   /** Starts a random due message. */
   takeAny(below: (count: number) => number): Promise<Worker>;
   /** The schedule fires: `tick` every few minutes, `night` once a day. */
   schedule(which?: 'tick' | 'night'): Promise<Worker>;
   /** Puts a copy of a message into its queue. */
-  again(mail: Mail, seconds?: number): void;
+  redeliver(mail: ReceivedMessage, seconds?: number): void;
   /** Delivers all messages and resumes stalled workers until nothing is left. */
   quiet(): Promise<void>;
   /** Drains the queues and runs the schedule repeatedly, as an installation would over a few hours. */
-  rest(): Promise<void>;
+  runUntilIdle(): Promise<void>;
   /** Each violation starts with its invariant (`I9: …`), or `thrown: …` for an unexpected error. */
-  judge(): string[];
+  violations(): string[];
   /** How many second applies, destroys and redeliveries the final checks covered. */
   readonly ends: { I3: number; I8: number; I10: number };
   /** Every message that was ever delivered. */
-  readonly delivered: Mail[];
+  readonly delivered: ReceivedMessage[];
   /** Resends every webhook and click, and returns the count. */
   resend(): Promise<number>;
 }
 
 /** The SQS visibility timeout in seconds, as in the template. */
-const hidden = (6 * houseTiming.functionTimeout) / 1000;
+const hidden = (6 * deployedTiming.functionTimeout) / 1000;
 
 /** Turns a livelock into an I11 violation. */
-const mostDeliveries = 500;
+const maxDeliveries = 500;
 const mostSweeps = 12;
 
 export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions = {}): Simulator {
   const gate = openGate();
-  const house = openHouse({ timing: houseTiming, keys: countedKeys(), ...parts, fates: gate.fates, skewed: () => simulator.skew() }, stack);
-  const { bench } = house;
-  const { clock, queues } = bench;
-  const handlers = handlersOf(bench);
+  const house = createObservedHarness({ timing: deployedTiming, keys: countedKeys(), ...parts, fates: gate.fates, skewed: () => simulator.skew() }, stack);
+  const { harness } = house;
+  const { clock, queues } = harness;
+  const handlers = handlersOf(harness);
   const standing: Worker[] = [];
   /** Events to redeliver because they got no successful response. */
   const unanswered: (() => Promise<Worker>)[] = [];
@@ -131,7 +131,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     return worker;
   }
 
-  async function work(mail: Mail): Promise<Worker> {
+  async function work(mail: ReceivedMessage): Promise<Worker> {
     deliveries += 1;
     clock.advance(simulator.pace);
     simulator.delivered.push(mail);
@@ -153,12 +153,12 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
           const failed = answer instanceof Error || ((answer as SQSBatchResponse | undefined)?.batchItemFailures ?? []).length > 0;
           if (!failed) return;
           clock.advance(1); // Even an immediate retry takes time.
-          putBack(queues, mail, received, away ?? hidden);
+          retryOrDeadLetter(queues, mail, received, away ?? hidden);
         },
         died() {
           if (settled) return;
           settled = true;
-          putBack(queues, mail, received, hidden - (clock.now() - takenAt) / 1000);
+          retryOrDeadLetter(queues, mail, received, hidden - (clock.now() - takenAt) / 1000);
         },
       },
     );
@@ -191,7 +191,7 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
   const scheduled = (which: 'tick' | 'night' = 'tick'): Promise<Worker> =>
     start(`schedule ${which}`, () => handlers.schedule(which), { ended: () => undefined, died: () => undefined });
 
-  const isAtRest = (): boolean => queues.nextAt() === undefined && standing.length === 0 && unanswered.length === 0 && leavesNothing(bench);
+  const isAtRest = (): boolean => queues.nextAt() === undefined && standing.length === 0 && unanswered.length === 0 && isIdle(harness);
 
   const simulator: Simulator = {
     ...house,
@@ -221,11 +221,11 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
     async hook(hook) {
       await (await simulator.send(hook)).run();
     },
-    button: (press) => pressed(bench.slack.state, press),
+    button: (press) => pressed(harness.slack.state, press),
     async click(press) {
       const payload = 'actions' in press ? press : simulator.button(press);
-      const answer = answerIn(payload);
-      const run = bench.memory.peek(`RUN#${answer.run}`, 'META') as unknown as Run | undefined;
+      const answer = decisionIn(payload);
+      const run = harness.memory.peek(`RUN#${answer.run}`, 'META') as unknown as Run | undefined;
       const inTime = run?.phase === 'awaiting' && run.question?.q === answer.q;
       simulator.answers.push({ ...answer, inTime, at: clock.now() });
       await simulator.interact(payload, `click ${answer.verdict}`);
@@ -240,43 +240,43 @@ export function openSimulator({ stack = 'deployed', ...parts }: SimulatorOptions
       return sent.length;
     },
     async take(match = () => true) {
-      const fitting = (queues.waiting() as readonly Mail[]).filter(match);
+      const fitting = (queues.waiting() as readonly ReceivedMessage[]).filter(match);
       if (fitting.length === 0) throw new Error(`no message fits, of ${JSON.stringify(queues.waiting())}`);
       const first = fitting.reduce((one, other) => (other.at < one.at ? other : one));
       if (first.at > clock.now()) clock.set(first.at);
       const ready = queues.waiting().filter((one) => one.at <= clock.now());
-      return work(queues.takeAt(ready.indexOf(first)) as Mail);
+      return work(queues.takeAt(ready.indexOf(first)) as ReceivedMessage);
     },
     async takeAny(below) {
       const ready = queues.waiting().filter(({ at }) => at <= clock.now()).length;
-      return work(queues.takeAt(below(ready)) as Mail);
+      return work(queues.takeAt(below(ready)) as ReceivedMessage);
     },
     schedule: scheduled,
-    again: (mail, seconds = 0) => queues.deliver(mail, seconds),
+    redeliver: (mail, seconds = 0) => queues.deliver(mail, seconds),
     async quiet() {
       for (let count = 0; ; count += 1) {
-        if (count > mostDeliveries)
-          throw new Error(`I11: the queues are not empty after ${mostDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`);
+        if (count > maxDeliveries)
+          throw new Error(`I11: the queues are not empty after ${maxDeliveries} deliveries: ${JSON.stringify(queues.waiting().slice(0, 3))}`);
         if (queues.waiting().some((mail) => !simulator.hold?.(mail))) await (await simulator.take((mail) => !simulator.hold?.(mail))).run();
         else if (standing.length > 0) {
           // Expire every lease, even with maximum clock skew.
-          clock.advance(houseTiming.leaseTtl + 3 * houseTiming.skew);
+          clock.advance(deployedTiming.leaseTtl + 3 * deployedTiming.skew);
           await standing.shift()?.run();
         } else if (simulator.hold) simulator.hold = undefined;
         else if (unanswered.length > 0) await (await unanswered.shift()?.())?.run();
         else return;
       }
     },
-    async rest() {
+    async runUntilIdle() {
       await simulator.quiet();
       for (let times = 0; times < mostSweeps && (times === 0 || !isAtRest()); times += 1) {
         clock.advance(15 * 60_000);
-        bench.states.expire();
+        harness.states.expire();
         await (await scheduled('tick')).run();
         await simulator.quiet();
       }
     },
-    judge: () => [...fellOver(bench), ...always.flatMap((oracle) => oracle(simulator))],
+    violations: () => [...unexpectedErrors(harness), ...always.flatMap((oracle) => oracle(simulator))],
   };
   return simulator;
 }

@@ -1,10 +1,10 @@
 /** Formats the summary of a crash test run. */
 import { styleText } from 'node:util';
+import { coverageLabels, invariants } from './coverage.ts';
 import { faults } from './enumerate.ts';
-import { invariants, judgedThings } from './judged.ts';
 import type { Verdict } from './replay.ts';
-import { stories } from './stories/stories.ts';
-import { kinds } from './tell-any.ts';
+import { kinds } from './run-any.ts';
+import { scenarios } from './scenarios/all.ts';
 
 /** Passed out of total, excluding runs where the fault was not injected. */
 function heldOf(verdicts: readonly Verdict[]): string {
@@ -16,8 +16,8 @@ function heldOf(verdicts: readonly Verdict[]): string {
 
 /** One row per scenario and one column per fault, followed by pairs, cases and seeds. */
 export function tableOf(verdicts: readonly Verdict[]): string {
-  const widest = Math.max(...stories.map(({ name }) => name.length));
-  const told = stories.filter(({ name }) => verdicts.some(({ id }) => id.startsWith(`${name}/`)));
+  const widest = Math.max(...scenarios.map(({ name }) => name.length));
+  const told = scenarios.filter(({ name }) => verdicts.some(({ id }) => id.startsWith(`${name}/`)));
   const cell = (story: string, fault: string): string => heldOf(verdicts.filter(({ id }) => id.startsWith(`${story}/`) && id.endsWith(`/${fault}`)));
   const beside = Object.entries(kinds).flatMap(([kind, isOf]) => {
     const own = verdicts.filter(({ id }) => isOf(id));
@@ -31,12 +31,12 @@ export function tableOf(verdicts: readonly Verdict[]): string {
   ].join('\n');
 }
 
-export function judgedText(verdicts: readonly Pick<Verdict, 'judged'>[]): string {
+export function coverageText(verdicts: readonly Pick<Verdict, 'judged'>[]): string {
   const rows = invariants.map((invariant) => {
     const counts = verdicts.map(({ judged }) => judged[invariant]);
     const had = counts.filter((count) => count > 0).length;
     const all = counts.reduce((sum, count) => sum + count, 0);
-    return `${invariant.padEnd(4)} ${String(had).padStart(7)} ${String(all).padStart(9)} ${judgedThings[invariant]}`;
+    return `${invariant.padEnd(4)} ${String(had).padStart(7)} ${String(all).padStart(9)} ${coverageLabels[invariant]}`;
   });
   return [`invariant coverage in ${verdicts.length} runs:`, ...rows].join('\n');
 }

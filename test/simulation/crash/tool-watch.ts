@@ -1,15 +1,15 @@
 /** Checks P9 from each tool job's start and end, measured in table writes. Also sends end events as EventBridge might: once, twice, never or late. */
 import { tokenVariable } from '../../../shared/iac/jobs/job-environment.ts';
 import { parseToolToken } from '../../../shared/iac/jobs/tool-token.ts';
+import type { Harness } from '../../support/harness/harness.ts';
 import type { ToolProcess } from '../../support/ports/memory-tool-runner.ts';
-import type { Workbench } from '../../support/ports/workbench.ts';
 import { setTo } from '../property/oracles/table-writes.ts';
 
 export interface ToolWatch {
   broken(): Promise<string[]>;
 }
 
-interface Spell {
+interface JobInterval {
   readonly job: string;
   readonly run: string;
   readonly root: string;
@@ -20,12 +20,12 @@ interface Spell {
 /** Delivery delays in seconds, cycled across jobs. The third job's event is lost. */
 const notices: readonly (readonly number[])[] = [[1], [1, 2], [], [600]];
 
-export function watchTools(bench: Workbench): ToolWatch {
-  const { runner, memory, queues } = bench;
-  const spells: Spell[] = [];
+export function watchTools(harness: Harness): ToolWatch {
+  const { runner, memory, queues } = harness;
+  const spells: JobInterval[] = [];
   let ends = 0;
 
-  function tellEnd({ token }: ToolProcess): void {
+  function sendEndEvent({ token }: ToolProcess): void {
     const variables = [{ name: tokenVariable, value: token }];
     for (const seconds of notices[ends++ % notices.length] ?? [])
       queues.deliver({ queue: 'control', message: { format: 7, look: 'tool-job', variables, group: 'tool-job' }, at: 0 }, seconds);
@@ -41,7 +41,7 @@ export function watchTools(bench: Workbench): ToolWatch {
         if (process.purpose === 'apply') spells.push({ job: process.job, run, root, from: memory.writes.length, until: Number.POSITIVE_INFINITY });
       } else if (process.at === 'ended') {
         for (const spell of spells) if (spell.job === process.job) spell.until = memory.writes.length;
-        tellEnd(process);
+        sendEndEvent(process);
       }
     }
   }
@@ -67,15 +67,15 @@ export function watchTools(bench: Workbench): ToolWatch {
       const working = runner.processes().filter(({ at }) => at === 'working');
       return [
         ...besideEachOther(spells),
-        ...underAnothersLease(bench, spells),
+        ...underAnothersLease(harness, spells),
         ...working.map(({ job }) => `P9: ${job} is still running at the end`),
-        ...openRecords(bench),
+        ...openRecords(harness),
       ];
     },
   };
 }
 
-const besideEachOther = (spells: readonly Spell[]): string[] =>
+const besideEachOther = (spells: readonly JobInterval[]): string[] =>
   spells.flatMap((one, at) =>
     spells
       .slice(at + 1)
@@ -84,7 +84,7 @@ const besideEachOther = (spells: readonly Spell[]): string[] =>
   );
 
 /** I9: a lease must not be released, or fenced by a new holder, while the old holder's tool is running. */
-function underAnothersLease({ memory }: Workbench, spells: readonly Spell[]): string[] {
+function underAnothersLease({ memory }: Harness, spells: readonly JobInterval[]): string[] {
   const lease = { holder: '', fence: 0, sealedAt: -1, released: false };
   const wrong = new Set<string>();
   for (const [at, write] of memory.writes.entries()) {
@@ -103,7 +103,7 @@ function underAnothersLease({ memory }: Workbench, spells: readonly Spell[]): st
   return [...wrong];
 }
 
-const openRecords = ({ memory }: Workbench): string[] =>
+const openRecords = ({ memory }: Harness): string[] =>
   memory
     .items()
     .filter((item) => item.sk.startsWith('LEDGER#') && item['external'] !== undefined && (item['external'] as { ended?: number }).ended === undefined)

@@ -1,5 +1,5 @@
 /** One invocation of one function, driven call by call. */
-import { type Call, type Fault, nameOf, type Still, type Visitor } from './gate.ts';
+import { type Call, type Fault, type GatedInvocation, nameOf, type Stall } from './gate.ts';
 
 export interface Worker {
   /** Describes the message or event. */
@@ -7,7 +7,7 @@ export interface Worker {
   /** The held call; undefined once the function has ended or crashed. */
   readonly at: Call | undefined;
   /** Releases the held call, optionally with a fault, and waits for the next call or the end. */
-  step(fault?: Exclude<Fault, Still>): Promise<void>;
+  step(fault?: Exclude<Fault, Stall>): Promise<void>;
   /** Runs until just before a matching call, such as `table.write "sk":"LEASE"`. @throws Error if the function ends first. */
   until(match: string | ((call: Call) => boolean)): Promise<void>;
   /** Runs until the function ends or is stalled. */
@@ -26,19 +26,19 @@ export interface Watch {
   readonly saw: (call: Call, fault: Fault | undefined) => void;
   readonly died: () => void;
   /** Called when the worker stalls. */
-  readonly paused: (how: Still) => Promise<void>;
+  readonly paused: (how: Stall) => Promise<void>;
 }
 
 /** Accepts a predicate, or `port.method` followed by optional argument text. */
-export function fitting(match: string | ((call: Call) => boolean)): (call: Call) => boolean {
+export function callMatcher(match: string | ((call: Call) => boolean)): (call: Call) => boolean {
   if (typeof match !== 'string') return match;
   const [name, ...texts] = match.split(' ');
   return (call) => nameOf(call) === name && call.about.includes(texts.join(' '));
 }
 
-export function workerOf(what: string, visitor: Visitor, ended: () => boolean, { fate, hasLeft, saw, died, paused }: Watch): Worker {
+export function workerOf(what: string, visitor: GatedInvocation, ended: () => boolean, { fate, hasLeft, saw, died, paused }: Watch): Worker {
   let dead = false;
-  let tired: Still | undefined;
+  let pendingStall: Stall | undefined;
 
   const stands = (): boolean => visitor.standing.length > 0;
 
@@ -77,20 +77,20 @@ export function workerOf(what: string, visitor: Visitor, ended: () => boolean, {
       await settled();
     },
     async until(match) {
-      const fits = fitting(match);
+      const fits = callMatcher(match);
       while (worker.at && !fits(worker.at)) await worker.step();
       if (!worker.at) throw new Error(`${what} is over, and never came to ${typeof match === 'string' ? match : 'that call'}`);
     },
     async run() {
       for (let call = worker.at; call; call = worker.at) {
-        const fault: Fault | undefined = tired ?? fate(call);
+        const fault: Fault | undefined = pendingStall ?? fate(call);
         if (fault !== 'paused' && fault !== 'overtaken') await worker.step(fault);
         else if (hasLeft(call)) {
           // The request is already in flight, so stall at the next call instead.
-          tired = fault;
+          pendingStall = fault;
           await worker.step();
         } else {
-          tired = undefined;
+          pendingStall = undefined;
           saw(call, fault);
           return paused(fault);
         }

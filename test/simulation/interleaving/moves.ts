@@ -2,99 +2,99 @@
 
 import { setFreeze } from '../../../shared/approvals/set-freeze.ts';
 import { policyFrom } from '../../../shared/policy/read.ts';
-import { told } from '../../../shared/reporting/dashboard/dashboard-bench.fixture.ts';
+import { sendIssueEvent } from '../../../shared/reporting/dashboard/dashboard.fixture.ts';
 import { queueDueScans } from '../../../shared/store/scans/queue-due-scans.ts';
-import { repository } from '../../support/ports/workbench.ts';
-import { approve, commitAs, policyOf, runsOf } from './house.ts';
-import { issueOf, note, type Stage, save } from './stage.ts';
+import { repository } from '../../support/harness/harness.ts';
+import { approve, commitAs, policyOf, runsOf } from './dashboard-fixture.ts';
+import { type InterleavingState, issueOf, note, save } from './state.ts';
 
-type Move = (stage: Stage) => Promise<void> | void;
+type Move = (stage: InterleavingState) => Promise<void> | void;
 
 /** Changes, reverts or deletes a resource by hand. */
-export function consoleEdit(stage: Stage): void {
+export function consoleEdit(stage: InterleavingState): void {
   const { house, random } = stage;
   const name = random.one(['x', 'y']);
   if (random.chance(0.15)) {
     note(stage, `the console deletes ${name}`);
-    house.bench.provider.remove(name);
+    house.harness.provider.remove(name);
     return;
   }
   const value = random.chance(0.2) ? (house.wanted.get(name) ?? '') : `by hand ${++stage.edits}`;
   note(stage, `the console writes ${name}=${value}`);
-  house.bench.provider.edit(name, value);
+  house.harness.provider.edit(name, value);
 }
 
 /** Pushes a commit, sometimes losing its webhook. */
-async function push(stage: Stage): Promise<void> {
+async function push(stage: InterleavingState): Promise<void> {
   const { house, random } = stage;
   const commit = `s${stage.seed}c${++stage.commits}`;
   if (random.chance(0.7)) house.wanted.set(random.one(['x', 'y']), `${10 + stage.commits}`);
   commitAs(house, commit);
   const heard = random.chance(0.6);
   note(stage, `push ${commit}: ${[...house.wanted].join(' ')}${heard ? '' : ' (webhook lost)'}`);
-  if (heard) await house.bench.push(commit);
+  if (heard) await house.harness.push(commit);
 }
 
-async function schedule(stage: Stage): Promise<void> {
-  const { bench } = stage.house;
+async function schedule(stage: InterleavingState): Promise<void> {
+  const { harness } = stage.house;
   note(stage, 'the schedule asks for scans');
-  bench.clock.advance(3_600_000 - (bench.clock.now() % 900_000));
-  await queueDueScans(bench.world(), bench.clock.now()).catch((error: unknown) => note(stage, `the schedule: ${String(error)}`));
+  harness.clock.advance(3_600_000 - (harness.clock.now() % 900_000));
+  await queueDueScans(harness.world(), harness.clock.now()).catch((error: unknown) => note(stage, `the schedule: ${String(error)}`));
 }
 
-async function command(stage: Stage): Promise<void> {
-  const { bench, environments } = stage.house;
+async function command(stage: InterleavingState): Promise<void> {
+  const { harness, environments } = stage.house;
   const environment = stage.random.one(environments);
   note(stage, `a terminal applies ${environment}`);
   const at = { intent: 'apply', environment, scope: 'main', branch: 'main' } as const;
-  await bench.command({ ...at, commit: tip(stage), triggeredBy: 'alex' }).catch((error: unknown) => note(stage, `the terminal: ${String(error)}`));
+  await harness.command({ ...at, commit: tip(stage), triggeredBy: 'alex' }).catch((error: unknown) => note(stage, `the terminal: ${String(error)}`));
 }
 
 /** The tip's short name, which the harness hashes into a SHA. */
-const tip = ({ seed, commits }: Stage): string => (commits === 0 ? 'c0' : `s${seed}c${commits}`);
+const tip = ({ seed, commits }: InterleavingState): string => (commits === 0 ? 'c0' : `s${seed}c${commits}`);
 
-async function decideSome(stage: Stage): Promise<void> {
-  const { bench } = stage.house;
-  const asking = runsOf(bench).find(({ phase }) => phase === 'awaiting');
+async function decideSome(stage: InterleavingState): Promise<void> {
+  const { harness } = stage.house;
+  const asking = runsOf(harness).find(({ phase }) => phase === 'awaiting');
   if (!asking) return;
   const name = stage.random.one(['kim', 'lee']);
   note(stage, `${name} approves run ${asking.id.slice(0, 8)} in a comment`);
   // This user may already have approved a request that needs two approvals.
-  await approve(bench, asking, name).catch((error: unknown) => note(stage, `the comment: ${String(error)}`));
+  await approve(harness, asking, name).catch((error: unknown) => note(stage, `the comment: ${String(error)}`));
 }
 
-async function webhook(stage: Stage): Promise<void> {
+async function webhook(stage: InterleavingState): Promise<void> {
   const { webhooks, random, house } = stage;
   if (webhooks.length === 0) return;
   const [login = ''] = webhooks.splice(random.below(webhooks.length), 1);
   note(stage, `the webhook of ${login}'s save arrives`);
-  await told(house.bench, login);
+  await sendIssueEvent(house.harness, login);
 }
 
-async function sweep(stage: Stage): Promise<void> {
+async function sweep(stage: InterleavingState): Promise<void> {
   note(stage, 'the sweep');
-  await stage.house.bench.sweepOnce();
+  await stage.house.harness.sweepOnce();
 }
 
 /** Freezes or unfreezes an environment. */
-async function freezeSome(stage: Stage): Promise<void> {
+async function freezeSome(stage: InterleavingState): Promise<void> {
   const { random, house } = stage;
-  const { bench, environments, kind } = house;
+  const { harness, environments, kind } = house;
   const environment = random.one(environments);
   const said = random.chance(0.5) ? ({ until: '20m', reason: 'the demo' } as const) : 'thaw';
   note(stage, said === 'thaw' ? `the freeze of ${environment} is taken back` : `${environment} is frozen for 20 minutes`);
   const place = { policy: policyFrom(policyOf(kind, environments)), repository, environment };
-  const word = { by: { name: 'kim', through: 'github' }, start: `s${stage.seed}w${++stage.slots}`, at: new Date(bench.clock.now()).toISOString() } as const;
-  await setFreeze(bench.world(), place, said, word).catch((error: unknown) => note(stage, `the word: ${String(error)}`));
+  const word = { by: { name: 'kim', through: 'github' }, start: `s${stage.seed}w${++stage.slots}`, at: new Date(harness.clock.now()).toISOString() } as const;
+  await setFreeze(harness.world(), place, said, word).catch((error: unknown) => note(stage, `the word: ${String(error)}`));
 }
 
 /** Closes the issue, sometimes losing the webhook. */
-async function closeIssue(stage: Stage): Promise<void> {
-  const { bench } = stage.house;
+async function closeIssue(stage: InterleavingState): Promise<void> {
+  const { harness } = stage.house;
   const heard = stage.random.chance(0.6);
   note(stage, `kim closes the issue${heard ? '' : ' (webhook lost)'}`);
-  bench.code.issues.close(issueOf(stage).number);
-  if (heard) await told(bench, 'kim', 'closed');
+  harness.code.issues.close(issueOf(stage).number);
+  if (heard) await sendIssueEvent(harness, 'kim', 'closed');
 }
 
 /** Repetition sets the weights. */
@@ -102,7 +102,7 @@ const often: readonly Move[] = [save, save, save, save, webhook, webhook, webhoo
 export const moves: readonly Move[] = [...often, ...often, decideSome, freezeSome, freezeSome, closeIssue];
 
 /** Most seeds start with scanned drift or a pending change. */
-export async function begin(stage: Stage): Promise<void> {
+export async function begin(stage: InterleavingState): Promise<void> {
   const { random, house } = stage;
   if (random.chance(0.8)) consoleEdit(stage);
   if (random.chance(0.4)) {
@@ -111,5 +111,5 @@ export async function begin(stage: Stage): Promise<void> {
     note(stage, 'a commit of which nobody hears');
   }
   if (random.chance(0.9)) await schedule(stage);
-  await house.bench.quiet();
+  await house.harness.quiet();
 }

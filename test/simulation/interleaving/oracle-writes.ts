@@ -7,38 +7,38 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import type { AsOf } from '../../../shared/model/scan/scan-options.ts';
 import { fingerprint } from '../../../shared/secrets/fingerprint.ts';
 import type { Row } from '../../../shared/store/dashboard/row.ts';
-import { stackKeys } from '../../support/ports/stack-keys.ts';
-import { runsOf, type Sent } from './house.ts';
-import type { Stage } from './stage.ts';
+import { stackKeys } from '../../support/ports/test-keys.ts';
+import { runsOf, type Sent } from './dashboard-fixture.ts';
+import type { InterleavingState } from './state.ts';
 
-export async function wrongWrites({ house }: Stage): Promise<string[]> {
-  const runs = new Map(runsOf(house.bench).map((run) => [run.id, run]));
+export async function wrongWrites({ house }: InterleavingState): Promise<string[]> {
+  const runs = new Map(runsOf(house.harness).map((run) => [run.id, run]));
   const broken: string[] = [];
   for (const one of house.sent.slice(house.sentBefore)) {
-    const why = await whyWrong(house.bench, runs.get(one.run), one);
+    const why = await whyWrong(house.harness, runs.get(one.run), one);
     if (why !== undefined) broken.push(`${why}: run ${one.run.slice(0, 8)} sent ${one.method} ${one.name}: ${one.from} → ${one.value}`);
   }
   return broken;
 }
 
-type Bench = Stage['house']['bench'];
+type Bench = InterleavingState['house']['harness'];
 
-async function whyWrong(bench: Bench, run: Run | undefined, one: Sent): Promise<string | undefined> {
+async function whyWrong(harness: Bench, run: Run | undefined, one: Sent): Promise<string | undefined> {
   if (!run) return 'a write of no run (I11)';
   if (run.kind === 'drift' || run.kind === 'plan') return 'a run that only looks wrote (I4)';
   if (one.method === 'PATCH' && one.from === one.value) return 'applied twice (I10)';
   if (run.phase === 'rolling-back' || run.outcome === 'failed') return undefined;
   const { ticked } = run.options;
-  if (ticked && !isAmong(one, await effectsOf(bench, ticked.digest, one.line))) return '[unapproved-effect] not among what was ticked (I7)';
+  if (ticked && !isAmong(one, await effectsOf(harness, ticked.digest, one.line))) return '[unapproved-effect] not among what was ticked (I7)';
   if (!run.gated || !run.honoured?.decisions.length) return run.environment === 'production' ? 'nobody decided (I7)' : undefined;
-  const body = bench.bucket.bodies(`plans/${run.honoured.digest}.json`).at(-1);
+  const body = harness.bucket.bodies(`plans/${run.honoured.digest}.json`).at(-1);
   const document = body === undefined ? undefined : (JSON.parse(body) as PlanDocument);
   const asked = document?.lines.find(({ id }) => id === one.line)?.effects ?? [];
   return isAmong(one, asked) ? undefined : '[unapproved-effect] not among what was decided (I7)';
 }
 
-const effectsOf = async (bench: Bench, digest: string, line: string): Promise<readonly Effect[]> =>
-  (await findEffects(bench.bucket.objects, digest)).find(({ id }) => id === line)?.effects ?? [];
+const effectsOf = async (harness: Bench, digest: string, line: string): Promise<readonly Effect[]> =>
+  (await findEffects(harness.bucket.objects, digest)).find(({ id }) => id === line)?.effects ?? [];
 
 /** Whether the write matches an effect in resource, old value and new value. */
 function isAmong({ method, name, from, value }: Sent, effects: readonly Effect[]): boolean {
@@ -57,9 +57,9 @@ const same = (shown: Effect['before'], text: string | undefined): boolean =>
 const of = (text: string) => fingerprint(stackKeys.fingerprint, createHash('sha256').update(text).digest('hex'));
 
 /** An older observation must never replace a newer one in a row. */
-export function olderFacts({ house: { bench } }: Stage): string[] {
+export function regressedRows({ house: { harness } }: InterleavingState): string[] {
   const seen = new Map<string, Row['seen']>();
-  return bench.memory.writes.flatMap(({ key, change, applied }) => {
+  return harness.memory.writes.flatMap(({ key, change, applied }) => {
     if (!applied || !key.sk.startsWith('ROW#') || !('put' in change)) return [];
     const now = (change.put as unknown as Row).seen;
     const before = seen.get(key.sk);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { canonical } from './canonical.ts';
-import { judgeWrite } from './on-write.ts';
+import { checkWrite } from './on-write.ts';
 import { nothing, settingOf } from './settings.ts';
-import { openStage, push, quiet, type Stage } from './stage.ts';
+import { createModelState, type ModelState, push, quiet } from './state.ts';
 
-async function asked(): Promise<Stage> {
-  const stage = openStage(settingOf('a test', nothing), () => []);
+async function asked(): Promise<ModelState> {
+  const stage = createModelState(settingOf('a test', nothing), () => []);
   await push(stage, 'one');
   await quiet(stage);
   return stage;
@@ -13,38 +13,38 @@ async function asked(): Promise<Stage> {
 
 test('equal states have the same hash regardless of ids', async () => {
   const one = await asked();
-  const other = openStage(settingOf('a test', nothing), judgeWrite);
-  for (let count = 0; count < 7; count += 1) other.bench.world().ids.fresh();
+  const other = createModelState(settingOf('a test', nothing), checkWrite);
+  for (let count = 0; count < 7; count += 1) other.harness.world().ids.fresh();
   await push(other, 'one');
   await quiet(other);
-  expect(canonical(other.bench)).toBe(canonical(one.bench));
+  expect(canonical(other.harness)).toBe(canonical(one.harness));
 });
 
 test('restoring a snapshot restores its hash', async () => {
-  const { bench } = await asked();
-  const name = canonical(bench);
-  const back = bench.keep();
-  bench.provider.edit('x', 'by hand');
-  await bench.sweepOnce();
-  await bench.quiet();
-  expect(canonical(bench)).not.toBe(name);
+  const { harness } = await asked();
+  const name = canonical(harness);
+  const back = harness.keep();
+  harness.provider.edit('x', 'by hand');
+  await harness.sweepOnce();
+  await harness.quiet();
+  expect(canonical(harness)).not.toBe(name);
   back();
-  expect(canonical(bench)).toBe(name);
+  expect(canonical(harness)).toBe(name);
 });
 
-test.each<[string, (stage: Stage) => unknown]>([
-  ['a message more', ({ bench }) => bench.sweepOnce()],
-  ['the same message, later', async ({ bench }) => bench.queues.deliver({ queue: 'control', message: { format: 1, run: 'x', group: 'y' }, at: 0 }, 60)],
-  ['a thing at the provider', ({ bench }) => bench.provider.edit('z', '1')],
-  ['an item', ({ bench }) => bench.memory.table.write({ pk: 'PLAN#x', sk: 'DECISION#y' }, { put: { verdict: 'approve' } }, { is: 'always' })],
-  ['a commit', ({ bench }) => bench.code.tips.set('main', 'another')],
-  ['a token that is gone', ({ bench }) => bench.states.forget()],
-  ['time that passes', ({ bench }) => bench.clock.advance(5_000)],
+test.each<[string, (stage: ModelState) => unknown]>([
+  ['a message more', ({ harness }) => harness.sweepOnce()],
+  ['the same message, later', async ({ harness }) => harness.queues.deliver({ queue: 'control', message: { format: 1, run: 'x', group: 'y' }, at: 0 }, 60)],
+  ['a thing at the provider', ({ harness }) => harness.provider.edit('z', '1')],
+  ['an item', ({ harness }) => harness.memory.table.write({ pk: 'PLAN#x', sk: 'DECISION#y' }, { put: { verdict: 'approve' } }, { is: 'always' })],
+  ['a commit', ({ harness }) => harness.code.tips.set('main', 'another')],
+  ['a token that is gone', ({ harness }) => harness.states.forget()],
+  ['time that passes', ({ harness }) => harness.clock.advance(5_000)],
 ])('%s changes the state hash', async (_what, change) => {
   const stage = await asked();
-  const name = canonical(stage.bench);
+  const name = canonical(stage.harness);
   await change(stage);
-  expect(canonical(stage.bench)).not.toBe(name);
+  expect(canonical(stage.harness)).not.toBe(name);
 });
 
 test('messages with different content or timing hash differently', async () => {
@@ -54,9 +54,9 @@ test('messages with different content or timing hash differently', async () => {
       ['y', 0],
       ['x', 60],
     ].map(async ([run, seconds]) => {
-      const { bench } = await asked();
-      bench.queues.deliver({ queue: 'control', message: { format: 1, run: String(run), group: 'g' }, at: 0 }, Number(seconds));
-      return canonical(bench);
+      const { harness } = await asked();
+      harness.queues.deliver({ queue: 'control', message: { format: 1, run: String(run), group: 'g' }, at: 0 }, Number(seconds));
+      return canonical(harness);
     }),
   );
   expect(new Set(names).size).toBe(3);

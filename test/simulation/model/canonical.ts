@@ -4,15 +4,15 @@
  * States share most items, so each item is parsed once into a fixed hash and a list of variable marks.
  */
 import { hash } from 'node:crypto';
-import type { Workbench } from '../../support/ports/workbench.ts';
+import type { Harness } from '../../support/harness/harness.ts';
 
 /** Attributes that never affect control flow. */
-const untold: ReadonlySet<string> = new Set([
+const ignoredKeys: ReadonlySet<string> = new Set([
   ...['askedAt', 'createdAt', 'finishedAt', 'grantedAt', 'receivedAt', 'startedAt', 'recordedAt', 'updatedAt'],
   ...['ttl', 'writeId', 'report', 'received', 'sealed', 'ciphertext', 'nonce', 'tag'],
 ]);
 /** Ignored only as strings, because queue entries use the same keys. */
-const untoldTexts: ReadonlySet<string> = new Set(['at', 'message']);
+const ignoredStringKeys: ReadonlySet<string> = new Set(['at', 'message']);
 
 const firstTime = 1_000_000_000_000;
 const isoTime = /^\d{4}-\d\d-\d\dT[\d:.]+Z/;
@@ -63,7 +63,7 @@ function fixedOf(value: unknown, found: Mark[]): string {
   if (Array.isArray(value)) return `[${value.map((one) => fixedOf(one, found)).join()}]`;
   let text = '{';
   for (const [name, one] of Object.entries(value)) {
-    if (one === undefined || untold.has(name) || (typeof one === 'string' && untoldTexts.has(name))) continue;
+    if (one === undefined || ignoredKeys.has(name) || (typeof one === 'string' && ignoredStringKeys.has(name))) continue;
     text += `${fixedOf(name, found)}:${fixedOf(one, found)},`;
   }
   return `${text}}`;
@@ -93,24 +93,24 @@ function partOfBody(key: string, body: string): Part {
 const isUntold = (sk: string): boolean => sk.startsWith('LOG#') || sk === 'SEALED' || sk === 'SURFACE' || sk === 'REPOSITORY';
 
 /** Plans and ledger snapshots count by content; receipts only by their number. */
-function objectsOf({ bucket }: Workbench): Part[] {
+function objectsOf({ bucket }: Harness): Part[] {
   return bucket.keys().flatMap((key) => {
     if (key.startsWith('plans/') || key.includes('/state-')) return [partOfBody(key, bucket.bodies(key).at(-1) ?? '')];
     return key.startsWith('receipts/') ? [partOfBody(key, `${key} ${bucket.bodies(key).length}`)] : [];
   });
 }
 
-export function canonical(bench: Workbench): string {
+export function canonical(harness: Harness): string {
   const parts: Part[] = [];
-  for (const item of bench.memory.each()) if (!isUntold(item.sk)) parts.push(partOfObject(item));
-  for (const message of bench.queues.waiting()) parts.push(partOfObject(message));
-  for (const waiting of bench.states.waiting()) parts.push(partOf(waiting));
-  for (const one of bench.provider.things()) parts.push(partOf(one));
-  parts.push(...objectsOf(bench));
+  for (const item of harness.memory.each()) if (!isUntold(item.sk)) parts.push(partOfObject(item));
+  for (const message of harness.queues.waiting()) parts.push(partOfObject(message));
+  for (const waiting of harness.states.waiting()) parts.push(partOf(waiting));
+  for (const one of harness.provider.things()) parts.push(partOf(one));
+  parts.push(...objectsOf(harness));
   // Sort by fixed content, since ids depend on the path.
   parts.sort((a, b) => (a.fixed < b.fixed ? -1 : a.fixed > b.fixed ? 1 : 0));
-  const world = [...bench.code.tips.values(), ...bench.states.started.toSorted()];
-  return hashOf(`${named(parts, bench.clock.now())}${world.join()}`);
+  const world = [...harness.code.tips.values(), ...harness.states.started.toSorted()];
+  return hashOf(`${named(parts, harness.clock.now())}${world.join()}`);
 }
 
 function named(parts: readonly Part[], now: number): string {
@@ -120,7 +120,7 @@ function named(parts: readonly Part[], now: number): string {
   for (const { fixed, marks: found } of parts) {
     text += fixed;
     for (const mark of found) {
-      if ('time' in mark) text += farness(mark.time - now);
+      if ('time' in mark) text += relativeTime(mark.time - now);
       else if ('entry' in mark) text += `T${entries.indexOf(mark.entry)}`;
       else {
         const name = names.get(mark.name) ?? names.size;
@@ -139,4 +139,4 @@ function entriesOf(parts: readonly Part[]): number[] {
 }
 
 /** For past times, only the sweep's one-minute threshold matters. */
-const farness = (ms: number): string => (ms > 500 ? `+${Math.round(ms / 1000)}` : ms < -59_000 ? 'O' : 'P');
+const relativeTime = (ms: number): string => (ms > 500 ? `+${Math.round(ms / 1000)}` : ms < -59_000 ? 'O' : 'P');

@@ -4,10 +4,10 @@
  */
 import { canonical, hashOf } from './canonical.ts';
 import { type Move, movesFrom } from './moves.ts';
-import { judgeRest, judgeStep, type Seen, see } from './on-state.ts';
-import { judgeWrite } from './on-write.ts';
+import { checkIdleState, checkTransition, type Snapshot, takeSnapshot } from './on-state.ts';
+import { checkWrite } from './on-write.ts';
 import { type Budget, nothing, type Setting } from './settings.ts';
-import { dueNow, nothingYet, openStage, type Past, push, quiet, type Stage, until } from './stage.ts';
+import { createModelState, dueNow, emptyHistory, type History, type ModelState, push, quiet, until } from './state.ts';
 
 export interface Bounds {
   /** Maximum number of states to expand. */
@@ -45,13 +45,13 @@ interface Node {
   readonly from: Node | undefined;
   readonly says: string;
   readonly left: Budget;
-  readonly past: Past;
+  readonly past: History;
   /** Freed after expansion to save memory. */
-  kept?: { readonly back: () => void; readonly seen: Seen };
+  kept?: { readonly back: () => void; readonly seen: Snapshot };
 }
 
 interface Search {
-  readonly stage: Stage;
+  readonly stage: ModelState;
   /** The budgets with which each state has been expanded. */
   readonly known: Map<string, Budget[]>;
   states: number;
@@ -68,7 +68,7 @@ export async function explore(setting: Setting, bounds: Bounds): Promise<Explore
   const worlds = bounds.worlds ?? new Set<string>();
   const before = worlds.size;
   const search: Search = {
-    stage: openStage(setting, judgeWrite),
+    stage: createModelState(setting, checkWrite),
     known: new Map(),
     states: 0,
     worlds,
@@ -79,7 +79,7 @@ export async function explore(setting: Setting, bounds: Bounds): Promise<Explore
     moves: 0,
   };
   await begin(search.stage);
-  await arrive(search, undefined, 'the question is open', setting.budget);
+  await visit(search, undefined, 'the question is open', setting.budget);
   const enough = (): boolean => search.states >= bounds.states || (bounds.first === true && search.found.length > 0);
   let depth = -1;
   for (; search.next.length > 0 && !enough(); depth += 1) await goOn(search, enough);
@@ -114,32 +114,32 @@ async function goOn(search: Search, enough: () => boolean): Promise<void> {
 async function make(search: Search, node: Node, move: Move): Promise<void> {
   const { stage } = search;
   restore(stage, node);
-  const { calls } = stage.bench.fates;
+  const { calls } = stage.harness.fates;
   const before = calls.length;
   await move.make(stage);
   // Count only this move's writes. A later fault position would just repeat the move.
   const changes = calls.slice(before).filter(({ name }) => isChange(name)).length;
   const left = pay(node.left, move.costs);
   search.actors.add(move.actor);
-  await arrive(search, node, `${move.actor} ${move.says}`, left);
+  await visit(search, node, `${move.actor} ${move.says}`, left);
   if (move.delivers === undefined || move.costs !== undefined) return;
   const { faulty } = stage.setting;
   if (faulty !== undefined && faulty !== move.delivers.queue) return;
-  for (let at = 0; at < changes && left.deaths > 0; at += 1) await die(search, node, move, at);
-  for (let at = 0; at < changes && left.stills > 0; at += 1) await standStill(search, node, move, at);
+  for (let at = 0; at < changes && left.deaths > 0; at += 1) await exploreCrash(search, node, move, at);
+  for (let at = 0; at < changes && left.stills > 0; at += 1) await exploreStall(search, node, move, at);
 }
 
-async function die(search: Search, node: Node, move: Move, at: number): Promise<void> {
+async function exploreCrash(search: Search, node: Node, move: Move, at: number): Promise<void> {
   const { stage } = search;
   restore(stage, node);
-  stage.bench.fates.plan(at, 'after', isChange);
+  stage.harness.fates.plan(at, 'after', isChange);
   await move.make(stage);
   search.actors.add('death');
-  await arrive(search, node, `${move.actor} ${move.says}, which dies ${metIn(stage)}`, pay(node.left, 'deaths'));
+  await visit(search, node, `${move.actor} ${move.says}, which dies ${metIn(stage)}`, pay(node.left, 'deaths'));
 }
 
 /** Runs another move to completion during the stall. */
-async function standStill(search: Search, node: Node, move: Move, at: number): Promise<void> {
+async function exploreStall(search: Search, node: Node, move: Move, at: number): Promise<void> {
   const { stage } = search;
   const left = pay(node.left, 'stills');
   // A provider change between a line's check and its write cannot be detected, so exclude it.
@@ -154,63 +154,63 @@ async function standStill(search: Search, node: Node, move: Move, at: number): P
     await still?.goOn();
     search.actors.add(other.actor);
     const says = `${move.actor} ${move.says}, which stalls ${metIn(stage)}; ${other.actor} ${other.says}`;
-    await arrive(search, node, says, pay(left, other.costs));
-    if (other.costs === 'answers' && left.minutes > 0) await outlast(search, node, move, at, other);
+    await visit(search, node, says, pay(left, other.costs));
+    if (other.costs === 'answers' && left.minutes > 0) await exploreLongStall(search, node, move, at, other);
   }
 }
 
 /** Stalls past the claim's expiry while a decision is made and processed. */
-async function outlast(search: Search, node: Node, move: Move, at: number, answer: Move): Promise<void> {
+async function exploreLongStall(search: Search, node: Node, move: Move, at: number, answer: Move): Promise<void> {
   const { stage } = search;
   const still = await stopAt(stage, node, move, at);
-  stage.bench.clock.advance(61_000);
+  stage.harness.clock.advance(61_000);
   await answer.make(stage);
   await dueNow(stage);
   await still?.goOn();
   const says = `${move.actor} ${move.says}, which stalls ${metIn(stage)} for a minute; ${answer.actor} ${answer.says}, and is heard`;
-  await arrive(search, node, says, pay(pay(pay(node.left, 'stills'), 'minutes'), 'answers'));
+  await visit(search, node, says, pay(pay(pay(node.left, 'stills'), 'minutes'), 'answers'));
 }
 
-async function stopAt(stage: Stage, node: Node, move: Move, at: number): Promise<{ goOn(): Promise<void> } | undefined> {
+async function stopAt(stage: ModelState, node: Node, move: Move, at: number): Promise<{ goOn(): Promise<void> } | undefined> {
   restore(stage, node);
-  stage.bench.fates.plan(at, 'frozen', isChange);
-  const still = stage.bench.fates.frozen().then(() => true);
+  stage.harness.fates.plan(at, 'frozen', isChange);
+  const still = stage.harness.fates.frozen().then(() => true);
   const going = move.make(stage).then(() => false);
   if (!(await Promise.race([still, going]))) return undefined;
   return {
     async goOn() {
-      stage.bench.fates.thaw();
+      stage.harness.fates.thaw();
       await going;
     },
   };
 }
 
 /** Checks the resulting state, and queues it if it is new and valid. */
-async function arrive(search: Search, from: Node | undefined, says: string, left: Budget): Promise<void> {
+async function visit(search: Search, from: Node | undefined, says: string, left: Budget): Promise<void> {
   const { stage, known, worlds, rested, found } = search;
   search.moves += 1;
-  const seen = see(stage);
+  const seen = takeSnapshot(stage);
   const node: Node = { from, says, left, past: stage.past };
   const tell = (broken: readonly string[]): void => void found.push(...broken.map((breaks) => ({ breaks, story: storyOf(node) })));
-  const broken = [...stage.broken, ...(from?.kept ? judgeStep(stage, from.kept.seen, seen) : [])];
+  const broken = [...stage.broken, ...(from?.kept ? checkTransition(stage, from.kept.seen, seen) : [])];
   if (broken.length > 0) return tell(broken);
 
-  const world = hashOf(`${settingText(stage.setting)}${canonical(stage.bench)}${pastText(stage.past)}`);
+  const world = hashOf(`${settingText(stage.setting)}${canonical(stage.harness)}${pastText(stage.past)}`);
   const lefts = known.get(world) ?? [];
   if (lefts.some((before) => allows(before, left))) return;
   known.set(world, [...lefts, left]);
   search.states += 1;
   worlds.add(world);
-  node.kept = { back: stage.bench.keep(), seen };
+  node.kept = { back: stage.harness.keep(), seen };
   search.next.push(node);
-  if (rested.has(world) || stage.bench.queues.waiting().length > 0) return;
+  if (rested.has(world) || stage.harness.queues.waiting().length > 0) return;
   rested.add(world);
   stage.broken = [];
-  const atRest = await judgeRest(stage);
+  const atRest = await checkIdleState(stage);
   tell([...stage.broken, ...atRest]);
 }
 
-function restore(stage: Stage, node: Node): void {
+function restore(stage: ModelState, node: Node): void {
   node.kept?.back();
   stage.past = node.past;
   stage.broken = [];
@@ -218,7 +218,7 @@ function restore(stage: Stage, node: Node): void {
 
 /** Only writes matter, since a crash between reads changes nothing. */
 const isChange = (name: string): boolean => /write|put|control|lines|send|start|succeed/.test(name);
-const metIn = ({ bench }: Stage): string => bench.fates.met()?.slice(0, 160) ?? 'nowhere';
+const metIn = ({ harness }: ModelState): string => harness.fates.met()?.slice(0, 160) ?? 'nowhere';
 const pay = (left: Budget, costs: keyof Budget | undefined): Budget => (costs === undefined ? left : { ...left, [costs]: left[costs] - 1 });
 
 /** Whether the first budget covers the second. */
@@ -228,39 +228,39 @@ const budgets = Object.keys(nothing) as (keyof Budget)[];
 /** Settings that distinguish states but are not in the stores. */
 const settingText = ({ stack, people, required, recheck, commits }: Setting): string => JSON.stringify([stack, people, required, recheck ?? null, commits]);
 
-const pastText = ({ said, made, moved, refusing, deployed, over, frozen }: Past): string =>
+const pastText = ({ said, made, moved, refusing, deployed, over, frozen }: History): string =>
   `${said.map(({ run, q, person, verdict, inTime }) => `${run} ${q} ${person} ${verdict} ${inTime}`).sort()} ${made.size} ${moved} ${refusing} ${deployed} ${over} ${frozen}`;
 
 const storyOf = (node: Node): string[] => [...(node.from ? storyOf(node.from) : []), node.says];
 
 /** Advances to the setting's initial state. */
-async function begin(stage: Stage): Promise<void> {
+async function begin(stage: ModelState): Promise<void> {
   if (stage.setting.commits['zero']) await applyZero(stage);
   const id = await push(stage, 'one');
   const { begins } = stage.setting;
-  if (begins === 'asking') await until(stage, async () => (await stage.bench.run(id)).phase === 'awaiting');
+  if (begins === 'asking') await until(stage, async () => (await stage.harness.run(id)).phase === 'awaiting');
   else await quiet(stage);
-  stage.past = nothingYet;
+  stage.past = emptyHistory;
   stage.broken = [];
   if (begins === undefined || begins === 'asking') return;
   await approve(stage, 'ann');
   if (begins === 'approved') return;
   await quiet(stage);
-  const { phase } = await stage.bench.run(id);
+  const { phase } = await stage.harness.run(id);
   if (phase !== begins) throw new Error(`the model cannot begin: its run is ${phase}`);
 }
 
-async function applyZero(stage: Stage): Promise<void> {
+async function applyZero(stage: ModelState): Promise<void> {
   const id = await push(stage, 'zero');
   await quiet(stage);
   for (const person of stage.setting.people) await approve(stage, person);
   await quiet(stage);
-  const { outcome } = await stage.bench.run(id);
+  const { outcome } = await stage.harness.run(id);
   if (outcome !== 'complete') throw new Error(`the model cannot begin: its first run ended ${outcome}`);
-  stage.bench.clock.advance(1000);
+  stage.harness.clock.advance(1000);
 }
 
-async function approve(stage: Stage, person: string): Promise<void> {
+async function approve(stage: ModelState, person: string): Promise<void> {
   const approving = movesFrom(stage, { ...stage.setting.budget, answers: 1 }).filter(
     ({ costs, says }) => costs === 'answers' && /^approves .* of one$/.test(says),
   );

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import type { Explored } from './explore.ts';
 import { settings } from './settings.ts';
-import { storyText } from './story.ts';
+import { formatTrace } from './trace.ts';
 
 const root = new URL('../../../', import.meta.url);
 const slowest = 600_000;
@@ -20,7 +20,7 @@ beforeAll(async () => {
 test.each(settings.map(({ name }) => name))('%s: no unapproved writes and no lost decisions (I7, I9, I11, I12, P2, P7, R4.1)', (name) => {
   const explored = seen.explored.find(({ setting }) => setting === name);
   expect(explored?.states).toBeGreaterThan(0);
-  expect(explored?.found.map(storyText)).toEqual([]);
+  expect(explored?.found.map(formatTrace)).toEqual([]);
 });
 
 test('covers at least 50,000 states, ten moves deep, with many actors', () => {

@@ -4,8 +4,8 @@
  */
 import { type Explored, explore } from './explore.ts';
 import { settings } from './settings.ts';
-import { storyText } from './story.ts';
 import { printToolJobs } from './tool-jobs/print.ts';
+import { formatTrace } from './trace.ts';
 
 const [times = '5', ...names] = process.argv.slice(2);
 if (times === 'tool-jobs') process.exit(printToolJobs() ? 0 : 1);
@@ -20,7 +20,7 @@ for (const setting of settings) {
   const ways = whole ? `all paths (up to ${depth} moves)` : `all paths of ${depth} moves`;
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   console.log(`${setting.name}: ${added} new states, ${moves} moves, ${ways}, ${rests} states at rest, ${found.length} broken, ${seconds} s`);
-  for (const one of found.slice(0, 3)) console.log(storyText(one));
+  for (const one of found.slice(0, 3)) console.log(formatTrace(one));
 }
 const actors = new Set(all.flatMap((one) => one.actors));
 console.log(`${worlds.size} distinct states; ${actors.size} actors: ${[...actors].sort().join(', ')}`);

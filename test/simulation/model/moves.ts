@@ -11,11 +11,11 @@ import { recordDecision, withdrawDecision } from '../../../shared/store/approval
 import { freeze } from '../../../shared/store/freezes/freeze.ts';
 import { grantLease, releaseLease } from '../../../shared/store/lease/lease.ts';
 import { queueStep } from '../../../shared/store/runs/phase.ts';
+import { throughAws } from '../../support/harness/approvals.ts';
+import { repository } from '../../support/harness/harness.ts';
 import type { Queued } from '../../support/ports/memory-queues.ts';
-import { throughAws } from '../../support/ports/people.ts';
-import { repository } from '../../support/ports/workbench.ts';
 import type { Budget } from './settings.ts';
-import { deliver, push, runOfCommit, type Said, type Stage, scope } from './stage.ts';
+import { deliver, type ModelState, type ObservedDecision, push, runOfCommit, scope } from './state.ts';
 
 export interface Move {
   readonly actor: string;
@@ -24,16 +24,16 @@ export interface Move {
   readonly costs?: keyof Budget;
   /** Set for deliveries, which can crash or stall. */
   readonly delivers?: Queued;
-  make(stage: Stage): Promise<void>;
+  make(stage: ModelState): Promise<void>;
 }
 
-const itemsOf = ({ bench }: Stage): readonly Item[] => bench.memory.each();
-const runsIn = (stage: Stage): Run[] => itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [item as unknown as Run] : []));
-const questionsIn = (stage: Stage): (ApprovalRequest & { pk: string })[] =>
+const itemsOf = ({ harness }: ModelState): readonly Item[] => harness.memory.each();
+const runsIn = (stage: ModelState): Run[] => itemsOf(stage).flatMap((item) => (item['item'] === 'run' ? [item as unknown as Run] : []));
+const questionsIn = (stage: ModelState): (ApprovalRequest & { pk: string })[] =>
   itemsOf(stage).flatMap((item) => (item.sk.startsWith('QUESTION#') ? [item as unknown as ApprovalRequest & { pk: string }] : []));
 
 /** The moves available in this state. The explorer adds crashes and stalls. */
-export function movesFrom(stage: Stage, left: Budget): Move[] {
+export function movesFrom(stage: ModelState, left: Budget): Move[] {
   const all = [
     ...deliveries(stage),
     ...answers(stage),
@@ -49,10 +49,10 @@ export function movesFrom(stage: Stage, left: Budget): Move[] {
 }
 
 /** One normal and one duplicate delivery for each distinct due message. */
-function deliveries({ bench }: Stage): Move[] {
-  const now = bench.clock.now() + 500;
+function deliveries({ harness }: ModelState): Move[] {
+  const now = harness.clock.now() + 500;
   const seen = new Set<string>();
-  return bench.queues.waiting().flatMap((message, at): Move[] => {
+  return harness.queues.waiting().flatMap((message, at): Move[] => {
     if (message.at > now) return [];
     const text = JSON.stringify(message.message);
     if (seen.has(text)) return [];
@@ -65,11 +65,11 @@ function deliveries({ bench }: Stage): Move[] {
   });
 }
 
-function take({ bench }: Stage, at: number): Queued {
-  const message = bench.queues.waiting()[at] as Queued;
-  if (message.at > bench.clock.now()) bench.clock.set(message.at);
-  const due = bench.queues.waiting().filter((one) => one.at <= bench.clock.now());
-  return bench.queues.takeAt(due.indexOf(message)) as Queued;
+function take({ harness }: ModelState, at: number): Queued {
+  const message = harness.queues.waiting()[at] as Queued;
+  if (message.at > harness.clock.now()) harness.clock.set(message.at);
+  const due = harness.queues.waiting().filter((one) => one.at <= harness.clock.now());
+  return harness.queues.takeAt(due.indexOf(message)) as Queued;
 }
 
 function sayMessage({ queue, message }: Queued): string {
@@ -79,7 +79,7 @@ function sayMessage({ queue, message }: Queued): string {
 }
 
 /** Decisions on open requests, and late decisions on closed ones. */
-function answers(stage: Stage): Move[] {
+function answers(stage: ModelState): Move[] {
   const runs = new Map(runsIn(stage).map((run) => [run.id, run]));
   return questionsIn(stage).flatMap((question) => {
     const run = runs.get(question.run) as Run;
@@ -87,17 +87,17 @@ function answers(stage: Stage): Move[] {
   });
 }
 
-function answer(stage: Stage, run: Run, question: ApprovalRequest, person: string, verdict: Said['verdict']): Move[] {
+function answer(stage: ModelState, run: Run, question: ApprovalRequest, person: string, verdict: ObservedDecision['verdict']): Move[] {
   const { q, digest } = question;
   if (person === 'mona' && (verdict === 'reject' || question.state !== 'open')) return [];
-  const mine = (one: Said): boolean => one.run === run.id && one.q === q && one.digest === digest && one.person === person;
+  const mine = (one: ObservedDecision): boolean => one.run === run.id && one.q === q && one.digest === digest && one.person === person;
   const before = stage.past.said.filter(mine);
   if (before.some((one) => one.verdict === 'reject' || one.verdict === verdict)) return [];
   const which = `question ${q} of ${run.id === runOfCommit('two') ? 'two' : 'one'}${question.state === 'open' ? '' : ', which is closed'}`;
   const by = throughAws(person);
   /** Tracks an accepted decision, and whether it came before the approval check. */
-  const say = async (where: Stage, answering: () => Promise<Decision>): Promise<void> => {
-    const now = where.bench.memory.peek(`RUN#${run.id}`, 'META') as unknown as Run;
+  const say = async (where: ModelState, answering: () => Promise<Decision>): Promise<void> => {
+    const now = where.harness.memory.peek(`RUN#${run.id}`, 'META') as unknown as Run;
     const inTime = now.honoured?.q !== q && now.phase !== 'done';
     if ((await answering()).verdict !== verdict) return;
     where.past = { ...where.past, said: [...where.past.said.filter((one) => !mine(one)), { run: run.id, q, digest, person, verdict, inTime }] };
@@ -106,7 +106,7 @@ function answer(stage: Stage, run: Run, question: ApprovalRequest, person: strin
     actor: person,
     says: `${verdict}s ${which}`,
     costs: 'answers',
-    make: (where) => say(where, () => submitDecision(where.bench.world(), run, { q, digest }, { verdict, person: by })),
+    make: (where) => say(where, () => submitDecision(where.harness.world(), run, { q, digest }, { verdict, person: by })),
   };
   const cut: Move = {
     actor: person,
@@ -114,7 +114,7 @@ function answer(stage: Stage, run: Run, question: ApprovalRequest, person: strin
     costs: 'deaths',
     make: (where) =>
       say(where, () =>
-        recordDecision(where.bench.world(), { run: run.id, q, digest }, { verdict, person: by, at: new Date(where.bench.clock.now()).toISOString() }),
+        recordDecision(where.harness.world(), { run: run.id, q, digest }, { verdict, person: by, at: new Date(where.harness.clock.now()).toISOString() }),
       ),
   };
   const back: Move = {
@@ -122,10 +122,10 @@ function answer(stage: Stage, run: Run, question: ApprovalRequest, person: strin
     says: `takes back the answer to ${which}`,
     costs: 'withdrawals',
     async make(where) {
-      const at = new Date(where.bench.clock.now()).toISOString();
-      if ((await withdrawDecision(where.bench.world(), { run: run.id, q, digest }, by, at)) !== 'withdrawn') return;
+      const at = new Date(where.harness.clock.now()).toISOString();
+      if ((await withdrawDecision(where.harness.world(), { run: run.id, q, digest }, by, at)) !== 'withdrawn') return;
       where.past = { ...where.past, said: where.past.said.filter((one) => !mine(one)) };
-      await queueStep(where.bench.world(), run);
+      await queueStep(where.harness.world(), run);
     },
   };
   const more = person === 'ann' ? [cut] : [];
@@ -133,19 +133,19 @@ function answer(stage: Stage, run: Run, question: ApprovalRequest, person: strin
 }
 
 /** Cancels an unfinished run. */
-const cancels = (stage: Stage): Move[] =>
+const cancels = (stage: ModelState): Move[] =>
   runsIn(stage)
     .filter(({ phase, stopping }) => phase !== 'done' && stopping === undefined)
     .map((run) => ({
       actor: 'olga',
       says: `cancels ${run.id === runOfCommit('two') ? 'two' : 'one'}`,
       costs: 'cancels',
-      make: (where) => cancelRun(where.bench.world(), run, { name: 'olga' }).then(() => undefined, refused),
+      make: (where) => cancelRun(where.harness.world(), run, { name: 'olga' }).then(() => undefined, refused),
     }));
 
-const isLetGo = ({ phase, honoured }: Run): boolean => honoured?.begun === true || !['guarding', 'preparing', 'planning'].includes(phase);
+const hasStartedApplying = ({ phase, honoured }: Run): boolean => honoured?.begun === true || !['guarding', 'preparing', 'planning'].includes(phase);
 
-const freezes = ({ past }: Stage): Move[] =>
+const freezes = ({ past }: ModelState): Move[] =>
   past.frozen
     ? []
     : [
@@ -154,10 +154,10 @@ const freezes = ({ past }: Stage): Move[] =>
           says: 'freezes production',
           costs: 'freezes',
           async make(where) {
-            const frozen = runsIn(where).flatMap((run) => (run.honoured && isLetGo(run) ? [`${run.id} ${run.honoured.q}`] : []));
+            const frozen = runsIn(where).flatMap((run) => (run.honoured && hasStartedApplying(run) ? [`${run.id} ${run.honoured.q}`] : []));
             where.past = { ...where.past, frozen };
-            const word = { by: { name: 'olga', through: 'github' as const }, start: 'freeze', at: new Date(where.bench.clock.now()).toISOString() };
-            await freeze(where.bench.world(), repository.id, 'production', word, '20d', 'it is late');
+            const word = { by: { name: 'olga', through: 'github' as const }, start: 'freeze', at: new Date(where.harness.clock.now()).toISOString() };
+            await freeze(where.harness.world(), repository.id, 'production', word, '20d', 'it is late');
           },
         },
       ];
@@ -167,8 +167,8 @@ function refused(error: unknown): void {
   if (!(error instanceof LockkeeperError)) throw error;
 }
 
-function edits({ bench }: Stage): Move[] {
-  const y = bench.provider.find('y');
+function edits({ harness }: ModelState): Move[] {
+  const y = harness.provider.find('y');
   if (!y) return [];
   return [
     {
@@ -176,7 +176,7 @@ function edits({ bench }: Stage): Move[] {
       says: 'writes over y by hand',
       costs: 'edits',
       async make(stage) {
-        stage.bench.provider.edit('y', 'by hand');
+        stage.harness.provider.edit('y', 'by hand');
         stage.past = { ...stage.past, moved: true };
       },
     },
@@ -185,7 +185,7 @@ function edits({ bench }: Stage): Move[] {
       says: 'removes y',
       costs: 'edits',
       async make(stage) {
-        stage.bench.provider.remove('y');
+        stage.harness.provider.remove('y');
         stage.past = { ...stage.past, moved: true };
       },
     },
@@ -201,10 +201,10 @@ function edits({ bench }: Stage): Move[] {
 }
 
 /** A ledger write by another run. Possible only while the lease is free. */
-function records({ bench }: Stage): Move[] {
-  const lease = bench.memory.peek(`SCOPE#${scope}`, 'LEASE');
-  const live = lease !== undefined && lease['released'] !== true && Number(lease['expiresAt']) >= bench.clock.now();
-  const line = bench.memory.peek(`SCOPE#${scope}`, 'LEDGER#b');
+function records({ harness }: ModelState): Move[] {
+  const lease = harness.memory.peek(`SCOPE#${scope}`, 'LEASE');
+  const live = lease !== undefined && lease['released'] !== true && Number(lease['expiresAt']) >= harness.clock.now();
+  const line = harness.memory.peek(`SCOPE#${scope}`, 'LEDGER#b');
   if (live || !line) return [];
   return [
     {
@@ -212,11 +212,11 @@ function records({ bench }: Stage): Move[] {
       says: 'writes down something about line b',
       costs: 'records',
       async make(stage) {
-        const world = stage.bench.world();
+        const world = stage.harness.world();
         const grant = await grantLease(world, scope, 'another');
         if (!grant.granted) throw new Error('the lease was free');
         const set = { version: world.ids.fresh(), fence: grant.tenure.fence, lastRun: 'another' };
-        await stage.bench.memory.table.write({ pk: line.pk, sk: line.sk }, { set }, { is: 'always' });
+        await stage.harness.memory.table.write({ pk: line.pk, sk: line.sk }, { set }, { is: 'always' });
         await releaseLease(world, scope, 'another');
         stage.past = { ...stage.past, moved: true };
       },
@@ -224,10 +224,10 @@ function records({ bench }: Stage): Move[] {
   ];
 }
 
-function commits(stage: Stage): Move[] {
+function commits(stage: ModelState): Move[] {
   if (runsIn(stage).some(({ id }) => id === runOfCommit('two'))) return [];
-  const later = async (where: Stage, commit: string): Promise<void> => {
-    where.bench.clock.advance(1);
+  const later = async (where: ModelState, commit: string): Promise<void> => {
+    where.harness.clock.advance(1);
     await push(where, 'two', commit);
   };
   return [
@@ -237,7 +237,7 @@ function commits(stage: Stage): Move[] {
 }
 
 /** Completes commit one's deployment, whether or not a line is waiting yet. */
-const deployments = ({ past }: Stage): Move[] =>
+const deployments = ({ past }: ModelState): Move[] =>
   past.deployed
     ? []
     : [
@@ -246,25 +246,25 @@ const deployments = ({ past }: Stage): Move[] =>
           says: 'has deployed commit one, and says so',
           costs: 'deployments',
           async make(stage) {
-            await stage.bench.deployed('one', 'success');
+            await stage.harness.deployed('one', 'success');
             stage.past = { ...stage.past, deployed: true };
           },
         },
       ];
 
 /** When the approval request or a waiting run's approval expires. */
-const endOfTime = (stage: Stage): number =>
+const endOfTime = (stage: ModelState): number =>
   Math.max(
     0,
-    ...stage.bench.states.waiting().map(({ until }) => until),
+    ...stage.harness.states.waiting().map(({ until }) => until),
     ...runsIn(stage).flatMap(({ phase, honoured }) => (phase === 'waiting' && honoured ? [honoured.expiresAt] : [])),
   );
 
-function passing(here: Stage): Move[] {
+function passing(here: ModelState): Move[] {
   const expiry = endOfTime(here);
   return [
-    { actor: 'time', says: 'a minute passes', costs: 'minutes', make: async (stage) => stage.bench.clock.advance(61_000) },
-    { actor: 'schedule', says: 'the sweep looks', costs: 'sweeps', make: (stage) => stage.bench.sweepOnce() },
+    { actor: 'time', says: 'a minute passes', costs: 'minutes', make: async (stage) => stage.harness.clock.advance(61_000) },
+    { actor: 'schedule', says: 'the sweep looks', costs: 'sweeps', make: (stage) => stage.harness.sweepOnce() },
     {
       actor: 'time',
       says: 'a question’s time runs out',
@@ -272,8 +272,8 @@ function passing(here: Stage): Move[] {
       async make(stage) {
         const waited = runsIn(stage).flatMap(({ id, phase, honoured }) => (phase === 'waiting' && honoured ? [`${id} ${honoured.q}`] : []));
         stage.past = { ...stage.past, over: waited };
-        stage.bench.clock.set(Math.max(stage.bench.clock.now(), expiry) + 1000);
-        stage.bench.states.expire();
+        stage.harness.clock.set(Math.max(stage.harness.clock.now(), expiry) + 1000);
+        stage.harness.states.expire();
       },
     },
   ];

@@ -6,9 +6,9 @@ import type { RunLine } from '../../../shared/model/run/run-line.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import type { ApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { enough } from './on-write.ts';
-import { quiet, runOfCommit, type Stage } from './stage.ts';
+import { type ModelState, quiet, runOfCommit } from './state.ts';
 
-export interface Seen {
+export interface Snapshot {
   readonly runs: ReadonlyMap<string, Run>;
   readonly questions: readonly ApprovalRequest[];
   /** By run and round. */
@@ -16,11 +16,11 @@ export interface Seen {
   readonly log: number;
 }
 
-export function see({ bench }: Stage): Seen {
+export function takeSnapshot({ harness }: ModelState): Snapshot {
   const runs = new Map<string, Run>();
   const questions: ApprovalRequest[] = [];
   const stops = new Map<string, PlanStale>();
-  for (const item of bench.memory.each() as readonly Item[]) {
+  for (const item of harness.memory.each() as readonly Item[]) {
     if (item['item'] === 'run') runs.set(item['id'] as string, item as unknown as Run);
     else if (item.sk.startsWith('QUESTION#')) questions.push(item as unknown as ApprovalRequest);
     else if (item.sk.startsWith('STALE#')) {
@@ -28,12 +28,12 @@ export function see({ bench }: Stage): Seen {
       stops.set(stops.has(key) ? `${key} once more` : key, item as unknown as PlanStale);
     }
   }
-  return { runs, questions, stops, log: bench.logged.length };
+  return { runs, questions, stops, log: harness.logged.length };
 }
 
 const named = (run: string): string => (run === runOfCommit('two') ? 'run two' : 'run one');
 
-export function judgeStep(stage: Stage, before: Seen, after: Seen): string[] {
+export function checkTransition(stage: ModelState, before: Snapshot, after: Snapshot): string[] {
   return [
     ...oneQuestion(after),
     ...stopsOnce(before, after),
@@ -47,7 +47,7 @@ export function judgeStep(stage: Stage, before: Seen, after: Seen): string[] {
 }
 
 /** P2: a run has at most one open approval request. */
-function oneQuestion({ questions, runs }: Seen): string[] {
+function oneQuestion({ questions, runs }: Snapshot): string[] {
   return [...runs.keys()].flatMap((run) => {
     const open = questions.filter((one) => one.run === run && one.state === 'open');
     return open.length > 1 ? [`P2: ${named(run)} has ${open.length} questions open`] : [];
@@ -55,7 +55,7 @@ function oneQuestion({ questions, runs }: Seen): string[] {
 }
 
 /** P7: a stale record is written once, completed once and never rewritten. */
-function stopsOnce(before: Seen, after: Seen): string[] {
+function stopsOnce(before: Snapshot, after: Snapshot): string[] {
   const many = [...after.stops.keys()].filter((key) => key.endsWith('once more')).map(() => 'P7: two plan.stale for one stop');
   const rewritten = [...before.stops].flatMap(([key, was]) => {
     const now = after.stops.get(key);
@@ -71,7 +71,7 @@ function stopsOnce(before: Seen, after: Seen): string[] {
 }
 
 /** P7: an approved round is replaced only after its stale record is written. */
-function stopFirst({ past }: Stage, before: Seen, after: Seen): string[] {
+function stopFirst({ past }: ModelState, before: Snapshot, after: Snapshot): string[] {
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
     // A recheck starts a round without a stale record.
@@ -83,7 +83,7 @@ function stopFirst({ past }: Stage, before: Seen, after: Seen): string[] {
 }
 
 /** I12: each later approval request has its own stale record and a newer plan. */
-function questionPerStop({ runs, stops, questions }: Seen): string[] {
+function questionPerStop({ runs, stops, questions }: Snapshot): string[] {
   return [...runs].flatMap(([id, { question }]) => {
     const mine = [...stops].filter(([key]) => key.startsWith(id)).map(([, stop]) => stop);
     const asked = questions.filter((one) => one.run === id);
@@ -94,23 +94,23 @@ function questionPerStop({ runs, stops, questions }: Seen): string[] {
 }
 
 /** P7: only an outside change makes a plan stale, never our own interrupted work. */
-function stopsForNothing({ past }: Stage, { stops }: Seen): string[] {
+function stopsForNothing({ past }: ModelState, { stops }: Snapshot): string[] {
   return stops.size === 0 || past.moved ? [] : ['P7: plan.stale, and nothing had moved [false-stale]'];
 }
 
 /** P7: a failed line takes precedence over replanning. */
-function failureFirst({ bench }: Stage, before: Seen, after: Seen): string[] {
+function failureFirst({ harness }: ModelState, before: Snapshot, after: Snapshot): string[] {
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
     if (was?.phase !== 'applying' || now.phase !== 'preparing') return [];
-    const lines = bench.memory.each().filter(({ pk, sk }) => pk === `RUN#${id}` && sk.startsWith('LINE#')) as unknown as readonly RunLine[];
+    const lines = harness.memory.each().filter(({ pk, sk }) => pk === `RUN#${id}` && sk.startsWith('LINE#')) as unknown as readonly RunLine[];
     const failed = lines.some(({ round, phase, result }) => round === was.round && phase === 'applying' && result?.status === 'failed');
     return failed ? [`P7: a line had failed in the round, and ${named(id)} plans again [replan-after-failure]`] : [];
   });
 }
 
 /** A finished run never changes its phase or outcome. */
-function endsOnce(before: Seen, after: Seen): string[] {
+function endsOnce(before: Snapshot, after: Snapshot): string[] {
   return [...after.runs].flatMap(([id, now]) => {
     const was = before.runs.get(id);
     return was?.phase === 'done' && (now.phase !== 'done' || now.outcome !== was.outcome) ? [`P2: ${named(id)} had ended ${was.outcome}, and goes on`] : [];
@@ -118,23 +118,23 @@ function endsOnce(before: Seen, after: Seen): string[] {
 }
 
 /** Functions throw only for injected crashes and deliberate retries. */
-function failedSteps({ bench }: Stage, { log }: Seen): string[] {
-  const thrown = bench.logged.slice(log).filter(({ level, message }) => level === 'thrown' && !message.startsWith('Died'));
+function failedSteps({ harness }: ModelState, { log }: Snapshot): string[] {
+  const thrown = harness.logged.slice(log).filter(({ level, message }) => level === 'thrown' && !message.startsWith('Died'));
   return thrown.map(({ message }) => `I11: a function failed: ${message}`);
 }
 
 /** Sweeps to run before a run counts as stuck. */
-const looks = 3;
+const sweepCount = 3;
 
 /** Sweeps and delivers without faults, then checks that every run has ended or is waiting for something that has not happened. */
-export async function judgeRest(stage: Stage): Promise<string[]> {
-  const { bench } = stage;
-  for (let look = 0; look < looks; look += 1) {
-    bench.clock.advance(61_000);
-    await bench.sweepOnce();
+export async function checkIdleState(stage: ModelState): Promise<string[]> {
+  const { harness } = stage;
+  for (let look = 0; look < sweepCount; look += 1) {
+    harness.clock.advance(61_000);
+    await harness.sweepOnce();
     await quiet(stage);
   }
-  const { runs, questions, stops } = see(stage);
+  const { runs, questions, stops } = takeSnapshot(stage);
   const open = questions.filter(({ state }) => state === 'open');
   return [
     ...[...runs.values()].flatMap((run) => atRest(stage, run, open)),
@@ -153,8 +153,8 @@ export async function judgeRest(stage: Stage): Promise<string[]> {
   ];
 }
 
-function atRest(stage: Stage, run: Run, open: readonly ApprovalRequest[]): string[] {
-  const executions = [...stage.bench.states.open.keys()].filter((name) => name.startsWith(run.id));
+function atRest(stage: ModelState, run: Run, open: readonly ApprovalRequest[]): string[] {
+  const executions = [...stage.harness.states.open.keys()].filter((name) => name.startsWith(run.id));
   if (run.phase === 'done') return [...endings(stage, run), ...(executions.length > 0 ? [`I11: ${named(run.id)} has ended, and its execution has not`] : [])];
   if (run.phase === 'waiting' && !stage.past.deployed)
     return executions.length > 0 ? [`I11: ${named(run.id)} waits for a deployment, and its execution is open`] : [];
@@ -173,11 +173,11 @@ const unfinished = ({ replanned, differs }: PlanStale, run: Run | undefined): st
     : [];
 
 /** Every outcome must have an external cause. */
-function endings(stage: Stage, { id, outcome, question, stopping }: Run): string[] {
+function endings(stage: ModelState, { id, outcome, question, stopping }: Run): string[] {
   const answers = stage.past.said.filter((one) => one.run === id && one.q === question?.q && one.digest === question?.digest);
   if (stopping?.cause === 'cancelled' && outcome === 'complete') return [`P1: ${named(id)} was cancelled, and ended complete`];
   if (outcome === 'rejected' && !answers.some(({ verdict }) => verdict === 'reject'))
     return [`P7: ${named(id)} ended rejected, and nobody had rejected it [false-rejection]`];
-  if (outcome === 'superseded' && !stage.bench.memory.peek(`RUN#${runOfCommit('two')}`, 'META')) return [`P7: ${named(id)} was superseded by nothing`];
+  if (outcome === 'superseded' && !stage.harness.memory.peek(`RUN#${runOfCommit('two')}`, 'META')) return [`P7: ${named(id)} was superseded by nothing`];
   return [];
 }

@@ -26,12 +26,12 @@ const waits: Partial<Setting> = {
 const arriving: Setting = from({ answers: 1, stills: 1, minutes: 1 }, { begins: 'asking', faulty: 'control' });
 
 /** Disables the two fallbacks for a decision that arrives before the token: continuing without one, and the sweep. */
-const netsAway: readonly Edit[] = [replace('request.continue-without-token', 'return $target()', '{{step.release}}'), setValue('sweep.awaiting', '0')];
+const disableFallbacks: readonly Edit[] = [replace('request.continue-without-token', 'return $target()', '{{step.release}}'), setValue('sweep.awaiting', '0')];
 
 export const variants: readonly Variant[] = [
   {
     name: 'model: decisions are looked at before the token is stored, and nothing makes up for it',
-    edits: [...storeTokenAfterDecisions, ...netsAway],
+    edits: [...storeTokenAfterDecisions, ...disableFallbacks],
     setting: arriving,
     breaks: /^P7: .*\[approved-waits\]/,
   },
@@ -179,7 +179,7 @@ export const variants: readonly Variant[] = [
 export const survivors: readonly (Omit<Variant, 'breaks'> & { readonly because: string })[] = [
   {
     name: 'model: nobody goes on without a token, and the schedule does not look at what is parked',
-    edits: netsAway,
+    edits: disableFallbacks,
     setting: arriving,
     because: 'the token is stored before decisions are looked for: whoever comes second finds the other',
   },

@@ -1,12 +1,12 @@
 /** Generates scenarios, favoring small ones so that a thousand run quickly. */
 import fc from 'fast-check';
-import type { LineShape, Move, Revision, SaidShape, Story } from './story.ts';
+import type { LineShape, Move, PropertyScenario, Revision, ValueShape } from './scenario.ts';
 
 const pointer = fc.nat(99);
 const weighted = <T>(...of: [number, fc.Arbitrary<T>][]): fc.Arbitrary<T> => fc.oneof(...of.map(([weight, arbitrary]) => ({ weight, arbitrary })));
 const always = <const T extends { say: string } | { edit: string } | { do: string }>(value: T) => fc.constant(value);
 
-const said: fc.Arbitrary<SaidShape> = weighted<SaidShape>(
+const said: fc.Arbitrary<ValueShape> = weighted<ValueShape>(
   [8, fc.record({ say: fc.constant('text'), n: pointer })],
   [
     6,
@@ -126,10 +126,10 @@ const inProtected = weighted<Act>(
   [3, fc.tuple(always({ do: 'answer', verdict: 'reject', by: 'lee' }), approve)],
 );
 
-const storyIn = (where: Story['where'], act: fc.Arbitrary<Act>, closedAtOnce: fc.Arbitrary<boolean>): fc.Arbitrary<Story> => {
+const storyIn = (where: PropertyScenario['where'], act: fc.Arbitrary<Act>, closedAtOnce: fc.Arbitrary<boolean>): fc.Arbitrary<PropertyScenario> => {
   const acts = fc.array(act, { minLength: 2, maxLength: 10, size: 'max' });
   return fc.record({ where: fc.constant(where), strangers: fc.nat(3), lines, closedAtOnce, moves: acts.map((all) => all.flat()) });
 };
 
-export const previewStory = storyIn('preview', inPreview, weighted([2, fc.constant(false)], [1, fc.constant(true)]));
-export const protectedStory = storyIn('protected', inProtected, fc.constant(false));
+export const previewScenario = storyIn('preview', inPreview, weighted([2, fc.constant(false)], [1, fc.constant(true)]));
+export const protectedScenario = storyIn('protected', inProtected, fc.constant(false));

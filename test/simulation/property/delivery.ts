@@ -1,26 +1,26 @@
 /** Delivers messages in any order, with duplicates and stalls. */
 import type { Queued } from '../../support/ports/memory-queues.ts';
-import type { Stage } from './stage.ts';
+import type { PropertyState } from './state.ts';
 
 /** In seconds: six times the function timeout. */
-const hidden = 12;
+const visibilityTimeout = 12;
 
 /** Delivers one message. If the function stalls, the message is redelivered after the visibility timeout. */
-export async function deliverOne(stage: Stage, message: Queued, twice = false): Promise<void> {
-  const { bench } = stage;
+export async function deliverOne(stage: PropertyState, message: Queued, twice = false): Promise<void> {
+  const { harness } = stage;
   stage.deliveries += 1;
-  const frozen = bench.fates.frozen();
+  const frozen = harness.fates.frozen();
   const work = twice ? Promise.all([stage.deliver(message), stage.deliver({ ...message })]).then(() => undefined) : stage.deliver(message);
   const stood = await Promise.race([work.then(() => false), frozen.then(() => true)]);
   if (!stood) return;
   stage.marks.add('frozen');
   stage.standing.push(work);
-  bench.queues.deliver(message, hidden);
+  harness.queues.deliver(message, visibilityTimeout);
 }
 
 /** Delivers the due message selected by `pick`. Returns false if only held messages remain. */
-export async function deliverNext(stage: Stage, pick = 0, twice = false): Promise<boolean> {
-  const { clock, queues } = stage.bench;
+export async function deliverNext(stage: PropertyState, pick = 0, twice = false): Promise<boolean> {
+  const { clock, queues } = stage.harness;
   const isHeld = ({ message }: Queued) => 'run' in message && stage.held.has(message.run);
   const free = queues.waiting().filter((one) => !isHeld(one));
   if (free.length === 0) return false;
@@ -35,16 +35,17 @@ export async function deliverNext(stage: Stage, pick = 0, twice = false): Promis
 }
 
 /** Turns a livelock into a failure. */
-const most = 4_000;
+const maxDeliveries = 4_000;
 
 /** Drains the queues. @throws Error if they never empty (I11). */
-export async function quiet(stage: Stage): Promise<void> {
+export async function quiet(stage: PropertyState): Promise<void> {
   for (let count = 0; await deliverNext(stage); count += 1) {
-    if (count > most) throw new Error(`I11: the queues are not empty after ${most} deliveries: ${JSON.stringify(stage.bench.queues.waiting().slice(0, 3))}`);
+    if (count > maxDeliveries)
+      throw new Error(`I11: the queues are not empty after ${maxDeliveries} deliveries: ${JSON.stringify(stage.harness.queues.waiting().slice(0, 3))}`);
   }
 }
 
-export async function thaw(stage: Stage): Promise<void> {
-  stage.bench.fates.thaw();
+export async function resumeStalled(stage: PropertyState): Promise<void> {
+  stage.harness.fates.thaw();
   await Promise.all(stage.standing.splice(0));
 }

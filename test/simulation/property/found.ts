@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type Story, story } from './story.ts';
+import { type PropertyScenario, story } from './scenario.ts';
 
 const folder = join(import.meta.dirname, 'found');
 
@@ -13,17 +13,17 @@ const kept = z.strictObject({ broke: z.string().min(1), story });
 export interface Found {
   readonly file: string;
   readonly broke: string;
-  readonly story: Story;
+  readonly story: PropertyScenario;
 }
 
-export function foundIn(where: Story['where']): Found[] {
+export function loadCounterexamples(where: PropertyScenario['where']): Found[] {
   const files = readdirSync(folder).filter((file) => file.endsWith('.json'));
   const all = files.sort().map((file) => ({ file, ...kept.parse(JSON.parse(readFileSync(join(folder, file), 'utf8'))) }));
   return all.filter((one) => one.story.where === where);
 }
 
 /** Returns the file's path. */
-export function keep(told: Story, broke: string): string {
+export function saveCounterexample(told: PropertyScenario, broke: string): string {
   mkdirSync(folder, { recursive: true });
   const body = `${JSON.stringify({ broke, story: told }, null, 2)}\n`;
   const file = join(folder, `${createHash('sha256').update(JSON.stringify(told)).digest('hex').slice(0, 12)}.json`);

@@ -1,30 +1,30 @@
 /** Tests each oracle by corrupting one detail of a successful scenario. */
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { Sent } from './house.ts';
+import type { Sent } from './observed-harness.ts';
 import { always } from './oracles/always.ts';
 import { notAsPlanned } from './oracles/as-planned.ts';
-import { differing, worldOf } from './oracles/world.ts';
-import { tell } from './play.ts';
-import { runsOf, type Stage, setStage } from './stage.ts';
-import type { Move, Story } from './story.ts';
+import { differing, stateSnapshot } from './oracles/snapshot.ts';
+import { playScenario } from './play.ts';
+import type { Move, PropertyScenario } from './scenario.ts';
+import { createPropertyState, type PropertyState, runsOf } from './state.ts';
 
-const lines: Story['lines'] = [
+const lines: PropertyScenario['lines'] = [
   { things: [{ say: 'text', n: 1 }], needs: [], busy: 0 },
   { things: [{ say: 'from', at: 0, output: 'id' }], needs: [], busy: 0 },
 ];
-const storyOf = (where: Story['where'], moves: Move[]): Story => ({ where, strangers: 1, lines, closedAtOnce: false, moves });
-const said = (stage: Stage): string => always.flatMap((oracle) => oracle(stage)).join('\n');
-const spoil = (stage: Stage, change: Partial<Sent>): void => void stage.sent.push({ ...(stage.sent[0] as Sent), ...change });
-const run = (stage: Stage, change: object): Sent['run'] => ({ ...(stage.sent[0] as Sent).run, ...change }) as Sent['run'];
+const storyOf = (where: PropertyScenario['where'], moves: Move[]): PropertyScenario => ({ where, strangers: 1, lines, closedAtOnce: false, moves });
+const said = (stage: PropertyState): string => always.flatMap((oracle) => oracle(stage)).join('\n');
+const spoil = (stage: PropertyState, change: Partial<Sent>): void => void stage.sent.push({ ...(stage.sent[0] as Sent), ...change });
+const run = (stage: PropertyState, change: object): Sent['run'] => ({ ...(stage.sent[0] as Sent).run, ...change }) as Sent['run'];
 /** Writes an item directly, bypassing the product code. */
-const plant = (stage: Stage, pk: string, sk: string, item: object): Promise<unknown> =>
-  stage.bench.memory.table.write({ pk, sk }, { put: { ...item } }, { is: 'always' });
+const plant = (stage: PropertyState, pk: string, sk: string, item: object): Promise<unknown> =>
+  stage.harness.memory.table.write({ pk, sk }, { put: { ...item } }, { is: 'always' });
 
-let told: Stage;
+let told: PropertyState;
 const begin =
-  (where: Story['where'], moves: Move[] = []) =>
+  (where: PropertyScenario['where'], moves: Move[] = []) =>
   async () => {
-    told = await tell(storyOf(where, moves), setStage(storyOf(where, moves)));
+    told = await playScenario(storyOf(where, moves), createPropertyState(storyOf(where, moves)));
   };
 
 describe('oracles for a pull request', () => {
@@ -32,17 +32,17 @@ describe('oracles for a pull request', () => {
   beforeEach(begin('preview'));
 
   test('I1: a secret in a log line', () => {
-    told.bench.world().log.warn('it says 864209753186');
+    told.harness.world().log.warn('it says 864209753186');
     expect(said(told)).toMatch(/^I1: a secret is in log/m);
   });
 
   test('I2: a resource left by a failed run', async () => {
-    const [made] = runsOf(told.bench).filter(({ kind }) => kind === 'apply');
-    const thing = told.bench.provider.edit('left', '1');
+    const [made] = runsOf(told.harness).filter(({ kind }) => kind === 'apply');
+    const thing = told.harness.provider.edit('left', '1');
     told.ours.add(thing.id);
     spoil(told, { run: { ...(made as Sent['run']) }, id: thing.id, method: 'POST', done: true });
     await plant(told, `RUN#${made?.id}`, 'META', { ...made, item: 'run', outcome: 'failed', report: 'spoilt' });
-    told.bench.bucket.plant('spoilt', JSON.stringify({ lines: [{ status: 'rolled_back' }], notUndone: [] }));
+    told.harness.bucket.plant('spoilt', JSON.stringify({ lines: [{ status: 'rolled_back' }], notUndone: [] }));
     expect(said(told)).toMatch(/^I2: .* that it made is still there/m);
   });
 
@@ -52,7 +52,7 @@ describe('oracles for a pull request', () => {
   });
 
   test('I5: a deleted foreign resource', () => {
-    spoil(told, { method: 'DELETE', id: told.bench.provider.find('taken-0')?.id });
+    spoil(told, { method: 'DELETE', id: told.harness.provider.find('taken-0')?.id });
     expect(said(told)).toMatch(/^I5: .* sent DELETE/m);
   });
 
@@ -62,15 +62,15 @@ describe('oracles for a pull request', () => {
   });
 
   test('I6: a receipt that does not name the one before it', () => {
-    const key = told.bench.bucket.keys().find((one) => one.endsWith('/latest.json')) as string;
-    told.bench.bucket.plant(key, told.bench.bucket.bodies(key)[0] as string);
+    const key = told.harness.bucket.keys().find((one) => one.endsWith('/latest.json')) as string;
+    told.harness.bucket.plant(key, told.harness.bucket.bodies(key)[0] as string);
     expect(said(told)).toMatch(/^I6: version \d+ of .* does not name the one before it/m);
   });
 
   test('I9: a write to the provider without the lease, and one to the ledger', async () => {
     spoil(told, { run: run(told, { id: 'another' }) });
     await plant(told, scope, 'LEDGER#l1', { entries: [1], lastRun: 'another', line: 'l1', fence: 0 });
-    await told.bench.memory.table.write({ pk: scope, sk: 'LEDGER#l1' }, { delete: true }, { is: 'always' });
+    await told.harness.memory.table.write({ pk: scope, sk: 'LEDGER#l1' }, { delete: true }, { is: 'always' });
     expect(said(told)).toMatch(/^I9: run another sent POST/m);
     expect(said(told)).toMatch(/^I9: run another wrote/m);
   });
@@ -83,20 +83,20 @@ describe('oracles for a pull request', () => {
   test('agreement: an unclaimed entry, and an unrecorded resource', async () => {
     const entry = { adapter: 'example', account: {}, key: 'thing:x', createdBy: 'lockkeeper', id: 'gone' };
     await plant(told, scope, 'LEDGER#x', { entries: [entry], line: 'x', fence: 99 });
-    told.ours.add(told.bench.provider.edit('lost', '1').id);
+    told.ours.add(told.harness.provider.edit('lost', '1').id);
     expect(said(told)).toMatch(/^agreement: .* has thing:x, which is claimed by nobody/m);
     expect(said(told)).toMatch(/^agreement: we made lost .* no ledger has it/m);
   });
 
   test('a value that differs from the plan (precondition of I3)', () => {
-    told.bench.provider.edit('n0', 'other');
+    told.harness.provider.edit('n0', 'other');
     expect(notAsPlanned(told).join('\n')).toMatch(/as planned: n0 of line/);
   });
 
   test('I3, I10: changed state', () => {
-    const before = worldOf(told);
-    told.bench.provider.edit('more', '1');
-    expect(differing(before, worldOf(told))).toEqual(['provider']);
+    const before = stateSnapshot(told);
+    told.harness.provider.edit('more', '1');
+    expect(differing(before, stateSnapshot(told))).toEqual(['provider']);
   });
 });
 
@@ -115,12 +115,12 @@ describe('oracles for a protected environment', () => {
 
   test('I7: a rejection in time', () => {
     const [approval] = told.answers;
-    told.answers.push({ ...(approval as Stage['answers'][number]), verdict: 'reject', inTime: true, at: 0 });
+    told.answers.push({ ...(approval as PropertyState['answers'][number]), verdict: 'reject', inTime: true, at: 0 });
     expect(said(told)).toMatch(/^I7: .*: somebody rejected it in time/m);
   });
 
   test('I12: an open request of a finished run, and an extra request', async () => {
-    const item = told.bench.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as { pk: string; sk: string };
+    const item = told.harness.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as { pk: string; sk: string };
     await plant(told, item.pk, `${item.sk}9`, { ...item, q: 9, state: 'open' });
     const all = said(told);
     expect(all).toMatch(/^I12: .* open questions although it is done/m);
@@ -129,9 +129,9 @@ describe('oracles for a protected environment', () => {
 
   test('I12: a line that another run had written after the plan was made', () => {
     const [first] = told.sent;
-    const before = told.bench.memory.writes.findIndex(({ key }) => key.sk.startsWith('LEDGER#'));
+    const before = told.harness.memory.writes.findIndex(({ key }) => key.sk.startsWith('LEDGER#'));
     const moved = { put: { entries: [1], lastRun: 'another', version: 'moved' } };
-    told.bench.memory.writes.splice(before, 0, {
+    told.harness.memory.writes.splice(before, 0, {
       op: 'write',
       key: { pk: 'SCOPE#7101#main#production#main', sk: 'LEDGER#x' },
       change: moved,

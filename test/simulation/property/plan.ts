@@ -1,15 +1,19 @@
 /** The test's model of a plan and its revisions. */
-import type { LineShape, Revision, SaidShape } from './story.ts';
+import type { LineShape, Revision, ValueShape } from './scenario.ts';
 
-type Output = Extract<SaidShape, { say: 'from' }>['output'];
-export type Said = { readonly text: string } | { readonly from: string; readonly output: Output } | { readonly secret: string } | { readonly keep: true };
+type Output = Extract<ValueShape, { say: 'from' }>['output'];
+export type PlannedValue =
+  | { readonly text: string }
+  | { readonly from: string; readonly output: Output }
+  | { readonly secret: string }
+  | { readonly keep: true };
 
 export interface PlannedLine {
   readonly id: string;
   readonly needs: readonly string[];
   readonly busy: number;
   /** Name of a thing → its value. */
-  readonly things: Readonly<Record<string, Said>>;
+  readonly things: Readonly<Record<string, PlannedValue>>;
 }
 
 /** Secrets with special characters, to expose encoding mistakes. */
@@ -33,9 +37,9 @@ export function planner(strangers: number): {
 } {
   let count = 0;
 
-  function saidOf(shape: SaidShape, earlier: readonly PlannedLine[], used: Set<string>): [string, Said] {
+  function valueOfShape(shape: ValueShape, earlier: readonly PlannedLine[], used: Set<string>): [string, PlannedValue] {
     const fresh = `n${count++}`;
-    const text: Said = { text: textOf('n' in shape ? shape.n % 5 : 0) };
+    const text: PlannedValue = { text: textOf('n' in shape ? shape.n % 5 : 0) };
     if (shape.say === 'secret') return [fresh, { secret: at(secretNames, shape.n) }];
     if (shape.say === 'from') return earlier.length === 0 ? [fresh, text] : [fresh, { from: at(earlier, shape.at).id, output: shape.output }];
     if (shape.say === 'text') return [fresh, text];
@@ -46,9 +50,9 @@ export function planner(strangers: number): {
 
   function lineOf(shape: LineShape, plan: readonly PlannedLine[]): PlannedLine {
     const used = new Set(namesIn(plan));
-    const things: Record<string, Said> = {};
+    const things: Record<string, PlannedValue> = {};
     for (const one of shape.things) {
-      const [name, said] = saidOf(one, plan, used);
+      const [name, said] = valueOfShape(one, plan, used);
       used.add(name);
       things[name] = said;
     }
@@ -88,7 +92,7 @@ export const namesIn = (plan: readonly PlannedLine[]): string[] => plan.flatMap(
 export const keptNames = (plan: readonly PlannedLine[]): string[] =>
   plan.flatMap(({ things }) => Object.entries(things).flatMap(([name, said]) => ('keep' in said ? [name] : [])));
 
-const mapSaid = (line: PlannedLine, change: (said: Said) => Said): PlannedLine['things'] =>
+const mapSaid = (line: PlannedLine, change: (said: PlannedValue) => PlannedValue): PlannedLine['things'] =>
   Object.fromEntries(Object.entries(line.things).map(([name, said]) => [name, change(said)]));
 
 /** Removes a dependency, replacing its outputs with literals. */
@@ -115,7 +119,7 @@ export const changesOf = (plan: readonly PlannedLine[]): object[] =>
     things: Object.fromEntries(Object.entries(things).map(([name, said]) => [name, written(said)])),
   }));
 
-function written(said: Said): unknown {
+function written(said: PlannedValue): unknown {
   if ('text' in said) return said.text;
   if ('from' in said) return { from: `${said.from}.${said.output}` };
   return 'secret' in said ? { secret: `env://${said.secret}` } : said;

@@ -1,10 +1,10 @@
-import { end } from './ending.ts';
+import { end } from './final-checks.ts';
 import { play } from './moves.ts';
-import { release, type Stage, setStage } from './stage.ts';
-import type { Story } from './story.ts';
+import type { PropertyScenario } from './scenario.ts';
+import { createPropertyState, type PropertyState, release } from './state.ts';
 
 /** Runs a scenario and its final checks. @throws PropertyViolation */
-export async function tell(story: Story, stage: Stage = setStage(story)): Promise<Stage> {
+export async function playScenario(story: PropertyScenario, stage: PropertyState = createPropertyState(story)): Promise<PropertyState> {
   await release(stage);
   for (const move of story.moves) await play(stage, move);
   await end(stage);

@@ -1,19 +1,22 @@
 import { describe, expect, test } from 'vitest';
-import { previewStory } from './arbitrary.ts';
-import { foundIn } from './found.ts';
-import { tell } from './play.ts';
-import { tellMany } from './tell-many.ts';
+import { previewScenario } from './arbitrary.ts';
+import { loadCounterexamples } from './found.ts';
+import { playScenario } from './play.ts';
+import { runScenarios } from './run-scenarios.ts';
 
 /** Allows for 600 scenarios on a busy machine. */
 const long = 900_000;
 
 describe('a pull request under random faults', () => {
-  test.each([...foundIn('preview').map((one) => [one.file, one.broke, one.story] as const)])('regression: %s, %s (R1.118)', async (_file, _broke, story) => {
-    await tell(story);
-  });
+  test.each([...loadCounterexamples('preview').map((one) => [one.file, one.broke, one.story] as const)])(
+    'regression: %s, %s (R1.118)',
+    async (_file, _broke, story) => {
+      await playScenario(story);
+    },
+  );
 
   test('I1 to I6 and I8 to I11 hold, and the release converges and can be destroyed (R1.52, R1.59, R1.112)', { timeout: long }, async () => {
-    const { tally, stories } = await tellMany(previewStory, 0.6);
+    const { tally, stories } = await runScenarios(previewScenario, 0.6);
     if (stories < 200) return; // too few for shares to mean anything
     expect(tally.share('lost response')).toBeGreaterThanOrEqual(0.2);
     expect(tally.share('edit')).toBeGreaterThanOrEqual(0.2);

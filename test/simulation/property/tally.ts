@@ -1,8 +1,8 @@
 /** Event frequencies across the scenarios that wrote something. */
-import type { Mark, Stage } from './stage.ts';
+import type { Mark, PropertyState } from './state.ts';
 
 export interface Tally {
-  add(stage: Stage): void;
+  add(stage: PropertyState): void;
   /** The fraction of scenarios with this event. */
   share(mark: Mark): number;
   toString(): string;

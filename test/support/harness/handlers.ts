@@ -10,26 +10,26 @@ import type { Requeue } from '../../../functions/runtime/queue-job.ts';
 import { requestNightlyCleanup } from '../../../functions/schedule/nightly.ts';
 import { runPeriodicTasks } from '../../../functions/schedule/periodic.ts';
 import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
-import type { Jobs } from '../house/mail.ts';
-import { signingSecret } from '../ports/in-slack.ts';
-import type { Mail } from '../ports/redelivery.ts';
-import { repository, type Workbench } from '../ports/workbench.ts';
+import type { ReceivedMessage } from '../ports/redelivery.ts';
+import { type Harness, repository } from './harness.ts';
+import type { Jobs } from './poller.ts';
+import { signingSecret } from './slack.ts';
 
 export const webhookSecret = 'the webhook secret of the simulator, long enough';
 
 export interface Handlers {
   readonly jobs: Jobs;
   /** Calls the handler for the message's queue. */
-  message(mail: Mail, record: SQSRecord, handBack: Requeue): Promise<SQSBatchResponse>;
+  message(mail: ReceivedMessage, record: SQSRecord, handBack: Requeue): Promise<SQSBatchResponse>;
   webhook(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;
   click(event: APIGatewayProxyEventV2): Promise<APIGatewayProxyStructuredResultV2>;
   schedule(which: 'tick' | 'night', scheduledAt?: number): Promise<unknown>;
 }
 
-export function handlersOf(bench: Workbench, { log = () => bench.log, allows = allowList(`${repository.owner}/${repository.name}`) } = {}): Handlers {
+export function handlersOf(harness: Harness, { log = () => harness.log, allows = allowList(`${repository.owner}/${repository.name}`) } = {}): Handlers {
   const context = {} as Context;
-  const world = (): ReturnType<Workbench['world']> => bench.world();
-  const opened = async (): Promise<ReturnType<Workbench['world']>> => bench.world();
+  const world = (): ReturnType<Harness['world']> => harness.world();
+  const opened = async (): Promise<ReturnType<Harness['world']>> => harness.world();
   const jobs: Jobs = {
     control: (requeue) => controlJob(opened, requeue, log),
     lines: (requeue) => lineJob(opened, requeue, log),

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { Applied, LiveResource, Op, OpCall, OpRegistry, Reading, ResourceChange } from '../../../shared/model/op/op.ts';
+import type { OpCall } from '../../../shared/model/op/call.ts';
+import type { Op, OpRegistry } from '../../../shared/model/op/op.ts';
+import type { Applied, LiveResource, Reading, ResourceChange } from '../../../shared/model/op/resource.ts';
 import { fieldHashes, isValue, type Resolved, type ResolvedParams, sideOf, type Value } from '../../../shared/model/op/value.ts';
 import { scalar, value } from '../../../shared/plan/value-forms.ts';
 import { deployment, type Thing, thing } from './example-provider.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import type { ProviderHttp, ProviderRequest } from '../../../shared/model/op/op.ts';
+import type { ProviderHttp, ProviderRequest } from '../../../shared/model/op/call.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
-import { createFaults, type Faults } from './faults.ts';
+import { createFaults, type Faults } from '../faults/store-faults.ts';
 
 /** A resource at the example provider. `busy`: polls remaining until it is ready. */
 export const thing = z.object({ id: z.string(), place: z.string(), name: z.string(), value: z.string(), createdAt: z.number(), busy: z.number() });

@@ -1,9 +1,9 @@
 import { demoSeed } from '../../../infra/simulator/seed.ts';
 import { refuseSlack, slackRoutes } from '../../../infra/simulator/slack/routes.ts';
 import { demoSlack, type Message, type SlackState } from '../../../infra/simulator/slack/state.ts';
-import type { Answer, Incoming } from '../../../infra/simulator/wire/answer.ts';
+import { scene } from '../../../infra/simulator/state/world.ts';
+import type { SimRequest, SimResponse } from '../../../infra/simulator/wire/message.ts';
 import { route } from '../../../infra/simulator/wire/router.ts';
-import { scene } from '../../../infra/simulator/world/world.ts';
 import { slackChat } from '../../../shared/platform/slack/chat.ts';
 import type { Chat } from '../../../shared/ports/chat.ts';
 import type { ManualClock } from './manual-clock.ts';
@@ -15,7 +15,7 @@ export interface FakeSlack {
   /** Every method that was called, in order. */
   readonly calls: string[];
   /** Overrides a response. `hang` times out, and undefined uses the simulator. */
-  answer: ((method: string) => Answer | 'hang' | undefined) | undefined;
+  answer: ((method: string) => SimResponse | 'hang' | undefined) | undefined;
   /** Top-level messages, oldest first. */
   cards(): Message[];
   below(ts: string): Message[];
@@ -57,10 +57,10 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
     throw signal.reason;
   }
 
-  function perform(path: string, init: RequestInit): Answer {
+  function perform(path: string, init: RequestInit): SimResponse {
     const headers = Object.fromEntries(new Headers(init.headers));
     const text = String(init.body ?? '');
-    const request: Incoming = { method: 'POST', path, query: new URLSearchParams(), headers, text, body: jsonOf(text), params: {} };
+    const request: SimRequest = { method: 'POST', path, query: new URLSearchParams(), headers, text, body: jsonOf(text), params: {} };
     const at = scene(world, clock.now(), { neon: '', vercel: '', clerk: '', github: '', rest: '', slack: '' });
     return refuseSlack(request) ?? route(slackRoutes, 'POST', path)?.handler(request, at) ?? { status: 200, body: { ok: false, error: 'unknown_method' } };
   }
@@ -68,7 +68,7 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
   return fake;
 }
 
-const responseOf = ({ status, body, headers }: Answer): Response =>
+const responseOf = ({ status, body, headers }: SimResponse): Response =>
   new Response(JSON.stringify(body), headers === undefined ? { status } : { status, headers });
 
 function jsonOf(text: string): unknown {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Objects, PutResult, StoredObject } from '../../../shared/ports/objects.ts';
-import { createFaults, type Faults, unanswered } from './faults.ts';
+import { createFaults, type Faults, unanswered } from '../faults/store-faults.ts';
 
 export type ObjectsCall = { readonly op: 'get' | 'put' | 'versions'; readonly key: string };
 

@@ -2,7 +2,7 @@ import type { ControlMessage } from '../../../events/control-message.ts';
 import type { LineMessage } from '../../../events/line-message.ts';
 import type { Clock } from '../../../shared/ports/clock.ts';
 import type { Queues } from '../../../shared/ports/queue.ts';
-import { createFaults, type Faults, unanswered } from './faults.ts';
+import { createFaults, type Faults, unanswered } from '../faults/store-faults.ts';
 
 /** A queued message, visible from `at`. */
 export type Queued = { readonly at: number } & (

@@ -7,7 +7,7 @@ const key = { pk: 'P', sk: 'S' };
 
 test('a response lost after the write leaves it applied once', async () => {
   const memory = memoryTable();
-  memory.faults.loseAnswer(written('P'));
+  memory.faults.loseResponse(written('P'));
   await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
   expect(memory.peek('P', 'S')).toEqual({ ...key, a: 1 });
   expect(await memory.table.write(key, { set: { a: 2 } }, present)).toEqual({ applied: true, before: { ...key, a: 1 } });
@@ -15,7 +15,7 @@ test('a response lost after the write leaves it applied once', async () => {
 
 test('a lost request changes nothing', async () => {
   const memory = memoryTable();
-  memory.faults.loseAnswer(written(), 'never');
+  memory.faults.loseResponse(written(), 'never');
   await expect(memory.table.write(key, { put: { a: 1 } }, absent)).rejects.toBeInstanceOf(ResponseLost);
   expect(memory.items()).toEqual([]);
   expect(memory.writes).toEqual([]);
@@ -23,7 +23,7 @@ test('a lost request changes nothing', async () => {
 
 test('the condition of a late write is evaluated when it lands', async () => {
   const memory = memoryTable();
-  memory.faults.loseAnswer(written(), 'late');
+  memory.faults.loseResponse(written(), 'late');
   await expect(memory.table.write(key, { put: { from: 'late' } }, absent)).rejects.toBeInstanceOf(ResponseLost);
   await memory.table.write(key, { put: { from: 'second' } }, absent);
   memory.faults.landLate();

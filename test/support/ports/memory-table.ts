@@ -1,10 +1,10 @@
 import type { Condition } from '../../../shared/ports/condition.ts';
 import type { Change, IndexQuery, Item, Key, Table, WriteResponse } from '../../../shared/ports/table.ts';
 import { indexes } from '../../../shared/table/indexes.ts';
+import { createFaults, type Faults } from '../faults/store-faults.ts';
 import { applyChange } from './apply-change.ts';
 import { copyOf } from './copy.ts';
-import { createFaults, type Faults } from './faults.ts';
-import { judge } from './judge-condition.ts';
+import { evaluateCondition } from './evaluate-condition.ts';
 import { byBytes, storedItems } from './stored-items.ts';
 
 export interface WriteCall {
@@ -59,7 +59,7 @@ export function memoryTable(): MemoryTable {
 
   function write(made: WriteCall): WriteResponse {
     const before = stored.get(made.key);
-    const applied = judge(made.when, before);
+    const applied = evaluateCondition(made.when, before);
     writes.push({ ...made, applied });
     if (!applied) return { applied: false };
     const after = applyChange(made.key, before, made.change);

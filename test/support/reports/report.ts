@@ -1,4 +1,4 @@
-import type { ShownChange } from '../../../shared/model/op/op.ts';
+import type { ShownChange } from '../../../shared/model/op/resource.ts';
 import type { LineReport, RunReport } from '../../../shared/model/run/report.ts';
 
 /** A report to start from: an apply of a pull request that created a database branch and set two variables. */

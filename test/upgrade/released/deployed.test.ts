@@ -1,33 +1,33 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { answer, throughAws } from '../../support/ports/people.ts';
-import { openStackBench } from '../../support/ports/stack-bench.ts';
-import { commitOf, planOf, planPath } from '../../support/ports/workbench.ts';
-import { goesOn, liveOn, plant, queueAgain } from '../restore.ts';
+import { answer, throughAws } from '../../support/harness/approvals.ts';
+import { commitOf, planOf, planPath } from '../../support/harness/harness.ts';
+import { createStackHarness } from '../../support/harness/stacks.ts';
+import { fixtureOptions, loadStores, queueAgain, restoreExecutions } from '../restore.ts';
 import { changes, deployedFixture, policy } from './deployed-plan.ts';
 
 const recorded = deployedFixture.parse(JSON.parse(readFileSync(new URL('0d2bb3fc/deployed.json', import.meta.url), 'utf8')));
 const runIn = (phase: string) => String(recorded.items.find((item) => item['item'] === 'run' && item['phase'] === phase)?.['id']);
 
 async function upgraded() {
-  const stacks = openStackBench(goesOn, 'deployed');
-  const { bench } = stacks;
-  bench.code.commit(commitOf('main'), planPath, planOf(changes));
-  bench.code.commit(commitOf('main'), 'lockkeeper.yaml', policy);
-  bench.code.tips.set('main', commitOf('main'));
+  const stacks = createStackHarness(fixtureOptions, 'deployed');
+  const { harness } = stacks;
+  harness.code.commit(commitOf('main'), planPath, planOf(changes));
+  harness.code.commit(commitOf('main'), 'lockkeeper.yaml', policy);
+  harness.code.tips.set('main', commitOf('main'));
   for (const [key, { resources, ...state }] of Object.entries(recorded.terraform))
     stacks.states.set(key, { ...state, recorded: new Map(Object.entries(resources)), live: new Map(Object.entries(resources)) });
-  await plant(bench, recorded);
-  await liveOn(bench, recorded);
-  queueAgain(bench, recorded);
+  await loadStores(harness, recorded);
+  await restoreExecutions(harness, recorded);
+  queueAgain(harness, recorded);
   return stacks;
 }
 
 describe('an installation upgraded from 0d2bb3fc', () => {
   it('applies the saved Terraform plan of a pending approval without planning again', async () => {
-    const { bench, jobs, state } = await upgraded();
-    const pending = await bench.run(runIn('awaiting'));
-    expect(await answer(bench, pending, 'approve', throughAws('kim'))).toMatchObject({
+    const { harness, jobs, state } = await upgraded();
+    const pending = await harness.run(runIn('awaiting'));
+    expect(await answer(harness, pending, 'approve', throughAws('kim'))).toMatchObject({
       outcome: 'complete',
       question: { q: 1, digest: pending.question?.digest },
     });
@@ -36,19 +36,19 @@ describe('an installation upgraded from 0d2bb3fc', () => {
   });
 
   it('completes a waiting run when its deployment is ready', async () => {
-    const { bench } = await upgraded();
-    await bench.deployed('one', 'success');
-    await bench.quiet();
-    expect(await bench.run(runIn('waiting'))).toMatchObject({ outcome: 'complete', round: 2 });
-    expect(bench.provider.names()).toHaveLength(2);
+    const { harness } = await upgraded();
+    await harness.deployed('one', 'success');
+    await harness.quiet();
+    expect(await harness.run(runIn('waiting'))).toMatchObject({ outcome: 'complete', round: 2 });
+    expect(harness.provider.names()).toHaveLength(2);
   });
 
   it('still owns the Terraform stack of a preview, and destroys it when the pull request closes', async () => {
-    const { bench, state } = await upgraded();
-    const report = await bench.report((await bench.release(7, 'two', changes.slice(0, 2))).id);
+    const { harness, state } = await upgraded();
+    const report = await harness.report((await harness.release(7, 'two', changes.slice(0, 2))).id);
     expect(report.lines.map(({ status }) => status)).toEqual(['unchanged', 'unchanged']);
     expect(report.drift).toEqual([]);
-    expect(await bench.close(7, 'two')).toMatchObject({ outcome: 'complete' });
+    expect(await harness.close(7, 'two')).toMatchObject({ outcome: 'complete' });
     expect(state('infra/net#pr-7').live.size).toBe(0);
   });
 });

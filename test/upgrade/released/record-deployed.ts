@@ -2,14 +2,14 @@
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
+import type { Harness, HarnessOptions } from '../../support/harness/harness.ts';
 import type { FakeStacks } from '../../support/ports/fake-stacks.ts';
-import type { Workbench, WorkbenchParts } from '../../support/ports/workbench.ts';
 import { withoutSets } from '../fixture.ts';
 import { changes, deployedFixture, policy } from './deployed-plan.ts';
 
 const checkout = resolve(process.argv[2] ?? '.');
 const { openStackBench } = (await import(`${checkout}/test/ports/stack-bench.ts`)) as {
-  openStackBench(options: WorkbenchParts, kind: 'deployed'): FakeStacks & { bench: Workbench };
+  openStackBench(options: HarnessOptions, kind: 'deployed'): FakeStacks & { bench: Harness };
 };
 const { commitOf } = (await import(`${checkout}/test/ports/workbench.ts`)) as { commitOf(name: string): string };
 

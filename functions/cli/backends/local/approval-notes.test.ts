@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
-import { openWorkbench, repository } from '../../../../test/support/ports/workbench.ts';
+import { createHarness, repository } from '../../../../test/support/harness/harness.ts';
 import { reportOf } from '../../../../test/support/reports/report.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
@@ -42,19 +42,19 @@ it('warns about an uncommitted plan file and a branch with its own ledger', asyn
 });
 
 it('lists only the approval requests that the run superseded', async () => {
-  const bench = openWorkbench();
-  bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+  const harness = createHarness();
+  harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
   const ask = async (scope: string) => {
-    const id = await bench.command({ commit: 'one', environment: 'production', scope });
-    await bench.quiet();
-    bench.clock.advance(1000);
+    const id = await harness.command({ commit: 'one', environment: 'production', scope });
+    await harness.quiet();
+    harness.clock.advance(1000);
     return id;
   };
   const first = await ask('main');
   await ask('branch-y');
-  const open = await listPendingApprovals(bench.world(), repository.id);
+  const open = await listPendingApprovals(harness.world(), repository.id);
   const next = await ask('main');
-  expect(await supersededNotes(bench.world(), next, open)).toEqual([
+  expect(await supersededNotes(harness.world(), next, open)).toEqual([
     expect.stringMatching(new RegExp(`^This run supersedes plan [0-9a-f]{12} of run ${first.slice(0, 12)}, which can no longer be approved`)),
   ]);
 });

@@ -1,9 +1,9 @@
 import { STSClient } from '@aws-sdk/client-sts';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
-import { postAs, stackAs } from '../../../../test/support/ports/cli-api.ts';
-import { principalOf } from '../../../../test/support/ports/people.ts';
-import { commitOf, openWorkbench, repository } from '../../../../test/support/ports/workbench.ts';
+import { principalOf } from '../../../../test/support/harness/approvals.ts';
+import { postAs, stackAs } from '../../../../test/support/harness/cli-api.ts';
+import { commitOf, createHarness, repository } from '../../../../test/support/harness/harness.ts';
 import { cloned } from '../../checkout/clone.fixture.ts';
 import { execute } from '../../execute.ts';
 import type { Context } from '../../model/context.ts';
@@ -17,19 +17,21 @@ it('runs commands through an installation, whose controller authorizes them', as
     version: 1,
     environments: { staging: { approvers: approvers('eve') }, production: { approvers: approvers('ada', 'bob'), required: 2 } },
   });
-  const bench = openWorkbench('deployed');
-  bench.code.repository = repository;
-  bench.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
-  bench.code.commit(commitOf('one'), 'lockkeeper.yaml', policy);
-  bench.code.tips.set('main', commitOf('one'));
+  const harness = createHarness('deployed');
+  harness.code.repository = repository;
+  harness.pull(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+  harness.code.commit(commitOf('one'), 'lockkeeper.yaml', policy);
+  harness.code.tips.set('main', commitOf('one'));
   const clone = cloned({ 'lockkeeper.yaml': policy });
   onTestFinished(clone.remove);
 
   const as = (login: string): Context => {
     vi.spyOn(STSClient.prototype, 'send').mockImplementation(async () => ({ Arn: principalOf(login) }));
-    const post = postAs(bench.world(), principalOf(login));
-    vi.mocked(openInstallation).mockResolvedValue(stackAs(bench.world(), principalOf(login), (...request) => post(...request).finally(() => bench.quiet())));
-    bench.clock.advance(1_000);
+    const post = postAs(harness.world(), principalOf(login));
+    vi.mocked(openInstallation).mockResolvedValue(
+      stackAs(harness.world(), principalOf(login), (...request) => post(...request).finally(() => harness.quiet())),
+    );
+    harness.clock.advance(1_000);
     const reporter = { note: vi.fn(), progress: { show: vi.fn(), clear: vi.fn() } };
     return { cwd: clone.folder, environment: {}, reporter, redactor: createRedactor(), signal: new AbortController().signal, log: vi.fn(), version: '1.0.0' };
   };
@@ -43,7 +45,7 @@ it('runs commands through an installation, whose controller authorizes them', as
   expect(await execute('cancel', { ...input, run }, as('ada'))).toMatchObject({ exit: 0, document: { receipt: { status: 'cancelled' } } });
   expect((await execute('freeze', { ...input, until: '1d', reason: 'audit' }, as('ada'))).document).toMatchObject({ frozen: { by: 'ada' } });
   expect((await execute('unfreeze', input, as('ada'))).document).toMatchObject({ frozen: null });
-  expect(bench.provider.writes).toEqual([]);
+  expect(harness.provider.writes).toEqual([]);
 
   const retried = (await execute('retry', { ...input, run }, as('eve'))).document as { digest: string };
   for (const login of ['ada', 'bob']) await execute('approve', { ...input, digest: retried.digest }, as(login));

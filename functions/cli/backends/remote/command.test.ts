@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
 import { commandKey } from '../../../../shared/table/keys.ts';
-import { stackAs } from '../../../../test/support/ports/cli-api.ts';
+import { stackAs } from '../../../../test/support/harness/cli-api.ts';
+import { createHarness } from '../../../../test/support/harness/harness.ts';
 import type { MemoryQueues } from '../../../../test/support/ports/memory-queues.ts';
 import type { MemoryTable } from '../../../../test/support/ports/memory-table.ts';
-import { openWorkbench } from '../../../../test/support/ports/workbench.ts';
 import { Interrupted } from '../../model/interrupted.ts';
 import { type CommandRequest, sendCommand, waitForRunId } from './command.ts';
 import type { Installation } from './installation.ts';
@@ -25,9 +25,9 @@ let queues: MemoryQueues;
 let stack: Installation;
 let shown: string[];
 beforeEach(() => {
-  const bench = openWorkbench('deployed');
-  ({ memory, queues } = bench);
-  stack = stackAs(bench.world(), 'arn:aws:iam::111122223333:user/ada');
+  const harness = createHarness('deployed');
+  ({ memory, queues } = harness);
+  stack = stackAs(harness.world(), 'arn:aws:iam::111122223333:user/ada');
   shown = [];
 });
 
@@ -56,7 +56,7 @@ describe('a command', () => {
   });
 
   it('is recorded once and queued after a lost response', async () => {
-    memory.faults.loseAnswer((call) => call.op === 'write');
+    memory.faults.loseResponse((call) => call.op === 'write');
     const id = await sendCommand(stack, request);
     expect(memory.items()).toHaveLength(1);
     expect(queues.sent).toHaveLength(1);

@@ -6,7 +6,7 @@ import type { Read } from '../../../../shared/drift/format/record.ts';
 import { maxInputBytes } from '../../../../shared/drift/readers/parsing/input.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { listed, quoted } from '../../../../shared/errors/quoted.ts';
-import type { StackLine } from '../../../../shared/model/op/op.ts';
+import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
 import type { Context } from '../../model/context.ts';

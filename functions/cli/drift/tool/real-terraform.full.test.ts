@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { minimumVersions, versionFault } from '../../../../shared/iac/values/version.ts';
-import type { StackLine } from '../../../../shared/model/op/op.ts';
+import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { runCommand } from '../../../../shared/platform/secrets/run-command.ts';
 import { readTerraform } from './terraform.ts';
 import { fakeToolRead } from './tool-read.fixture.ts';

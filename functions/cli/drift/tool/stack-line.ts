@@ -1,7 +1,7 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { quoted } from '../../../../shared/errors/quoted.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
-import type { StackLine } from '../../../../shared/model/op/op.ts';
+import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import { resolveParams } from '../../../../shared/plan/resolve.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { activeLines, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';

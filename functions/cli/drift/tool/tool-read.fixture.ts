@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StackLine } from '../../../../shared/model/op/op.ts';
+import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 import { graphOf, type ToolRead } from './tool-read.ts';
 

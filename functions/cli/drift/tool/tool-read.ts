@@ -1,7 +1,7 @@
 import type { MemberGraph } from '../../../../shared/drift/format/placement.ts';
 import type { DriftRecord, Engine, Read } from '../../../../shared/drift/format/record.ts';
 import type { ReaderContext } from '../../../../shared/drift/readers/parsing/reading.ts';
-import type { StackLine } from '../../../../shared/model/op/op.ts';
+import type { StackLine } from '../../../../shared/model/op/kinds.ts';
 import type { CommandOutcome } from '../../../../shared/platform/secrets/run-command.ts';
 
 /** Runs the line's tool, or `program`, in the stack's folder. `variables` are added to the user's environment. */

@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
-import type { Op, OpCall, ProviderRequest, ResourceChange, StoredRequest } from '../../../model/op/op.ts';
+import type { OpCall, ProviderRequest } from '../../../model/op/call.ts';
+import type { StoredRequest } from '../../../model/op/kinds.ts';
+import type { Op } from '../../../model/op/op.ts';
+import type { ResourceChange } from '../../../model/op/resource.ts';
 import { fieldHashes, type Resolved, type ResolvedParams, sideOf, type Value } from '../../../model/op/value.ts';
 import { leaves } from '../../../plan/resolve.ts';
 import { sha256 } from '../../params/digest.ts';

@@ -1,4 +1,5 @@
-import type { LiveResource, OpCall, Previous } from '../../../model/op/op.ts';
+import type { OpCall } from '../../../model/op/call.ts';
+import type { LiveResource, Previous } from '../../../model/op/resource.ts';
 import { findItem, type Item, itemMatches } from './collection.ts';
 import { writeUntil } from './parent.ts';
 import { type ItemRecall, recallOf } from './spec.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
-import type { OpCall } from '../../../model/op/op.ts';
+import type { OpCall } from '../../../model/op/call.ts';
 import { fetchAllPages } from '../../http/pages.ts';
 import { expandPath } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';

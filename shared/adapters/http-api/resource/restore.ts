@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
-import type { LiveResource, OpCall, Previous } from '../../../model/op/op.ts';
+import type { OpCall } from '../../../model/op/call.ts';
+import type { LiveResource, Previous } from '../../../model/op/resource.ts';
 import { apiOf } from '../api-block.ts';
 import { valueAt, withValueAt } from '../pointer.ts';
 import { type LiveObject, pathWith } from './locate.ts';

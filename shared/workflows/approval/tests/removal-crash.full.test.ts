@@ -1,64 +1,64 @@
 import { expect } from 'vitest';
-import { mayFail, rest, sweepFaults } from '../../../../test/support/ports/fault-sweep.ts';
-import { putPolicy, wake, writeAnswer } from '../../../../test/support/ports/people.ts';
-import type { Workbench } from '../../../../test/support/ports/workbench.ts';
+import { putPolicy, wake, writeDecision } from '../../../../test/support/harness/approvals.ts';
+import { mayFail, runUntilIdle, sweepFaults } from '../../../../test/support/harness/fault-sweep.ts';
+import type { Harness } from '../../../../test/support/harness/harness.ts';
 import type { Run } from '../../../model/run/run.ts';
 
-const open = (bench: Workbench) => bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
+const open = (harness: Harness) => harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
 /** Waits until the removal has the only open approval request (I12). */
-async function parked(bench: Workbench, id: string): Promise<Run> {
-  await bench.quiet();
-  for (let times = 0; times < 4 && (await bench.run(id)).phase !== 'awaiting'; times += 1) await bench.sweep();
-  const run = await bench.run(id);
+async function parked(harness: Harness, id: string): Promise<Run> {
+  await harness.quiet();
+  for (let times = 0; times < 4 && (await harness.run(id)).phase !== 'awaiting'; times += 1) await harness.sweep();
+  const run = await harness.run(id);
   expect(run).toMatchObject({ phase: 'awaiting', kind: 'destroy' });
-  if (open(bench).length === 0) await bench.sweep();
-  expect(open(bench).map((item) => [item['run'], item['q']])).toEqual([[id, run.question?.q]]);
+  if (open(harness).length === 0) await harness.sweep();
+  expect(open(harness).map((item) => [item['run'], item['q']])).toEqual([[id, run.question?.q]]);
   return run;
 }
 
-async function approved(bench: Workbench, run: Run): Promise<void> {
-  await writeAnswer(bench, run, 'approve');
-  await wake(bench, run);
-  await bench.quiet();
+async function approved(harness: Harness, run: Run): Promise<void> {
+  await writeDecision(harness, run, 'approve');
+  await wake(harness, run);
+  await harness.quiet();
 }
 
 /** A destroy awaiting approval, after which one of its two resources changes. */
-async function askedThenMoved(bench: Workbench): Promise<void> {
-  await bench.release(7, 'one', [
+async function askedThenMoved(harness: Harness): Promise<void> {
+  await harness.release(7, 'one', [
     { id: 'a', things: { a: '1' } },
     { id: 'b', things: { b: '1' }, depends_on: ['a'] },
   ]);
-  putPolicy(bench, JSON.stringify({ version: 1, environments: { preview: { protected: true } } }));
-  bench.clock.advance(1000);
-  await bench.close(7, 'one');
-  bench.provider.edit('a', 'by hand');
+  putPolicy(harness, JSON.stringify({ version: 1, environments: { preview: { protected: true } } }));
+  harness.clock.advance(1000);
+  await harness.close(7, 'one');
+  harness.provider.edit('a', 'by hand');
 }
 
-const removal = (bench: Workbench): Run => bench.memory.items().find((item) => item['kind'] === 'destroy' && item.sk === 'META') as unknown as Run;
+const removal = (harness: Harness): Run => harness.memory.items().find((item) => item['kind'] === 'destroy' && item.sk === 'META') as unknown as Run;
 
 sweepFaults(
   'wherever one fault falls (I7, I8, I11, I12)',
   {
     'a removal is approved, finds one line moved, is asked about again, and takes everything away once': [
-      async (bench) => {
-        const { id } = removal(bench);
-        await approved(bench, await parked(bench, id));
-        await parked(bench, id);
-        expect(bench.provider.names()).toContain('a=by hand');
+      async (harness) => {
+        const { id } = removal(harness);
+        await approved(harness, await parked(harness, id));
+        await parked(harness, id);
+        expect(harness.provider.names()).toContain('a=by hand');
         return id;
       },
-      async (bench, id) => {
-        await approved(bench, await bench.run(id));
-        for (let times = 0; times < 4 && (await bench.run(id)).outcome !== 'complete'; times += 1) {
-          await bench.sweep();
+      async (harness, id) => {
+        await approved(harness, await harness.run(id));
+        for (let times = 0; times < 4 && (await harness.run(id)).outcome !== 'complete'; times += 1) {
+          await harness.sweep();
           // The schedule retries a failed removal, which requests approval for the rest.
-          if (mayFail(bench) && (await bench.run(id)).phase === 'awaiting') await approved(bench, await parked(bench, id));
+          if (mayFail(harness) && (await harness.run(id)).phase === 'awaiting') await approved(harness, await parked(harness, id));
         }
-        await rest(bench);
-        expect((await bench.run(id)).outcome).toBe('complete');
-        expect([bench.provider.names(), open(bench), [...bench.states.open]]).toEqual([[], [], []]);
-        if (!mayFail(bench)) expect(await bench.report(id)).toMatchObject({ stops: [{ step: 'a', cause: 'drift' }] });
+        await runUntilIdle(harness);
+        expect((await harness.run(id)).outcome).toBe('complete');
+        expect([harness.provider.names(), open(harness), [...harness.states.open]]).toEqual([[], [], []]);
+        if (!mayFail(harness)) expect(await harness.report(id)).toMatchObject({ stops: [{ step: 'a', cause: 'drift' }] });
       },
     ],
   },

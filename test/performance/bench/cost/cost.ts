@@ -1,4 +1,4 @@
-import { atMost, type Row, told } from '../row.ts';
+import { atMost, type Row, withoutBudget } from '../row.ts';
 import { type Cost, measured } from './measure.ts';
 import { recordedCosts } from './recorded.ts';
 
@@ -29,9 +29,9 @@ export async function costPerLine(): Promise<Row[]> {
     const growth = known && (100 * requestsOf(cost)) / requestsOf(known) - 100;
     return [
       growth === undefined && !recorded.some(({ kind }) => kind === cost.kind)
-        ? told(`${what}: requests per line, of a kind that is not recorded yet`, { value: requestsOf(cost), digits: 2, details: [textOf(cost)] })
+        ? withoutBudget(`${what}: requests per line, of a kind that is not recorded yet`, { value: requestsOf(cost), digits: 2, details: [textOf(cost)] })
         : atMost(`${what}: ${againstRecord}`, unnoticed, { value: growth ?? Number.NaN, digits: 1, unit: ' %', details: [textOf(cost)] }),
-      ...(cost.lines === 1_000 ? [told(`cost, ${cost.kind}: dollars per 1,000 lines`, { value: cost.dollars * 1_000, digits: 4, unit: ' $' })] : []),
+      ...(cost.lines === 1_000 ? [withoutBudget(`cost, ${cost.kind}: dollars per 1,000 lines`, { value: cost.dollars * 1_000, digits: 4, unit: ' $' })] : []),
     ];
   });
 }

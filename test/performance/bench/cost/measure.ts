@@ -1,7 +1,7 @@
 /** Counts the AWS requests of a run in one process. The counts are exact and repeatable. */
-import type { Counted } from '../domain/runs.ts';
+import type { RunCounts } from '../domain/runs.ts';
 import { type DomainBench, linesOf, openDomain } from '../domain/runs.ts';
-import { openAsking } from '../domain/transitions.ts';
+import { openApprovalBench } from '../domain/transitions.ts';
 import { prices } from './prices.ts';
 
 /** `gated`: a create in a protected environment, including planning and approval. */
@@ -53,18 +53,18 @@ function one(bench: DomainBench, kind: Exclude<Kind, 'gated'>, lines: number): P
 
 /** Uses the real state machine definition to count transitions. */
 function gated(lines: number): Promise<Cost> {
-  const { bench, entered } = openAsking();
-  const asked = async (): Promise<Counted> => {
+  const { bench, entered } = openApprovalBench();
+  const asked = async (): Promise<RunCounts> => {
     const before = await bench.run(linesOf('cost', lines), { intent: 'apply', name: 'cost', environment: 'production' });
     const after = await bench.approve(before.run);
-    const both = (of: Exclude<keyof Counted, 'run'>): number => before[of] + after[of];
+    const both = (of: Exclude<keyof RunCounts, 'run'>): number => before[of] + after[of];
     const [writes, reads, itemsRead] = [both('writes'), both('reads'), both('itemsRead')];
     return { run: after.run, writes, reads, itemsRead, messages: both('messages'), providerCalls: both('providerCalls'), ms: both('ms') };
   };
   return played(bench, 'gated', lines, asked, () => entered().length);
 }
 
-async function played(bench: DomainBench, kind: Kind, lines: number, play: () => Promise<Counted>, transitions = (): number => 0): Promise<Cost> {
+async function played(bench: DomainBench, kind: Kind, lines: number, play: () => Promise<RunCounts>, transitions = (): number => 0): Promise<Cost> {
   const { memory: table, fates } = bench.workbench;
   const [wrote, called] = [table.writes.length, fates.calls.length];
   const before = process.cpuUsage();
@@ -91,7 +91,7 @@ async function played(bench: DomainBench, kind: Kind, lines: number, play: () =>
 function perLine(
   kind: Kind,
   lines: number,
-  { run, writes, reads, messages, providerCalls }: Counted,
+  { run, writes, reads, messages, providerCalls }: RunCounts,
   { sends, ...more }: { readonly sends: number } & Pick<Cost, 'writeUnits' | 'readUnits' | 'queue' | 'put' | 'get' | 'transitions' | 'processor'>,
 ): Cost {
   if (run.outcome !== 'complete') throw new Error(`${kind} of ${lines} lines ended ${run.outcome}`);

@@ -1,5 +1,5 @@
 import { atMost, type Row } from '../row.ts';
-import { type Counted, linesOf, openDomain } from './runs.ts';
+import { linesOf, openDomain, type RunCounts } from './runs.ts';
 
 const sizes = [10, 100, 1000, 10_000] as const;
 
@@ -8,7 +8,7 @@ const flat = 1.05;
 
 /** Cost per line from 10 to 10,000 lines, for a create and a no-op apply. */
 export async function growth(): Promise<Row[]> {
-  const runs = new Map<string, Counted[]>();
+  const runs = new Map<string, RunCounts[]>();
   for (const lines of sizes) {
     const bench = openDomain();
     for (const what of ['plan', 'create', 'unchanged'] as const) {
@@ -19,7 +19,7 @@ export async function growth(): Promise<Row[]> {
   return [...runs].flatMap(([what, counted]) => (['writes', 'reads', 'itemsRead', 'messages'] as const).map((kind) => grown(what, kind, counted)));
 }
 
-function grown(what: string, kind: 'writes' | 'reads' | 'itemsRead' | 'messages', counted: readonly Counted[]): Row {
+function grown(what: string, kind: 'writes' | 'reads' | 'itemsRead' | 'messages', counted: readonly RunCounts[]): Row {
   const perLine = counted.map((run, at) => run[kind] / (sizes[at] as number));
   const large = perLine.slice(1);
   const steepest = Math.max(...large.flatMap((more, at) => large.slice(0, at).map((less) => more / less)));

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { Applied, LiveResource, Op, OpCall, OpRegistry, Reading, ResourceChange } from '../../../../shared/model/op/op.ts';
+import type { OpCall } from '../../../../shared/model/op/call.ts';
+import type { Op, OpRegistry } from '../../../../shared/model/op/op.ts';
+import type { Applied, LiveResource, Reading, ResourceChange } from '../../../../shared/model/op/resource.ts';
 import { fieldHashes, isValue, type ResolvedParams } from '../../../../shared/model/op/value.ts';
 import { value } from '../../../../shared/plan/value-forms.ts';
 import { type Item, item } from './item-provider.ts';

@@ -3,13 +3,13 @@
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { recordDecision } from '../../../../shared/store/approvals/decision.ts';
 import { runKey, runPartition } from '../../../../shared/table/keys.ts';
-import { commitOf, openWorkbench, planOf, planPath, repository, type Workbench, type WorkbenchParts } from '../../../support/ports/workbench.ts';
+import { commitOf, createHarness, type Harness, type HarnessOptions, planOf, planPath, repository } from '../../../support/harness/harness.ts';
 import { itemRegistry } from './item-op.ts';
 import { itemProvider } from './item-provider.ts';
-import { type Concurrency, type Elsewhere, playOut, simulatedWaits } from './simulated-time.ts';
+import { type Concurrency, type ExternalWork, playOut, simulatedWaits } from './simulated-time.ts';
 
 /** Measurements of one run. All counts are requests, except `itemsRead`. */
-export interface Counted {
+export interface RunCounts {
   readonly run: Run;
   readonly writes: number;
   readonly reads: number;
@@ -22,11 +22,14 @@ export interface Counted {
 }
 
 export interface DomainBench {
-  readonly workbench: Workbench;
+  readonly workbench: Harness;
   /** Runs a plan until it finishes or awaits approval. Each name has its own scope. */
-  run(lines: readonly object[], as: { readonly intent: 'plan' | 'apply' | 'destroy'; readonly name: string; readonly environment?: string }): Promise<Counted>;
+  run(
+    lines: readonly object[],
+    as: { readonly intent: 'plan' | 'apply' | 'destroy'; readonly name: string; readonly environment?: string },
+  ): Promise<RunCounts>;
   /** Approves and resumes a waiting run. */
-  approve(run: Run): Promise<Counted>;
+  approve(run: Run): Promise<RunCounts>;
 }
 
 export interface DomainOptions {
@@ -37,7 +40,7 @@ export interface DomainOptions {
   /** How long every request to the table takes, simulated ms. */
   readonly storeLatency?: number;
   /** Replaces the in-memory state machine. */
-  readonly machine?: { readonly port: NonNullable<WorkbenchParts['machine']> } & Elsewhere;
+  readonly machine?: { readonly port: NonNullable<HarnessOptions['machine']> } & ExternalWork;
 }
 
 /** The template's concurrency limits. */
@@ -47,7 +50,7 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
   const time = { now: (): number => workbench.clock.now() };
   const waits = simulatedWaits(time.now);
   const provider = itemProvider(time, latency > 0 ? () => waits.wait(latency) : async () => undefined);
-  const workbench: Workbench = openWorkbench('embedded', { registry: itemRegistry, provider: provider.http, ...(machine ? { machine: machine.port } : {}) });
+  const workbench: Harness = createHarness('embedded', { registry: itemRegistry, provider: provider.http, ...(machine ? { machine: machine.port } : {}) });
   const { memory, queues, clock } = workbench;
   if (storeLatency > 0)
     memory.faults.before(
@@ -66,13 +69,13 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
   });
 
   /** When the run last finished or requested approval. Ignores no-op messages that arrive later. */
-  function restedAt(id: string): number {
+  function finishedAt(id: string): number {
     const log = memory.items().filter((item) => item.pk === runPartition(id) && (item['event'] === 'settled' || item['event'] === 'asked'));
     return Math.max(...log.map((item) => Date.parse(String(item['at']))));
   }
 
   /** Measures the run whose id `start` returns. */
-  async function counted(start: () => Promise<string>): Promise<Counted> {
+  async function counted(start: () => Promise<string>): Promise<RunCounts> {
     const before = marks();
     const starting = start();
     await playOut(workbench, waits, { ...templateSlots, lines: atOnce }, machine);
@@ -80,7 +83,7 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
     const grown = Object.fromEntries(Object.entries(after).map(([name, value]) => [name, value - before[name as keyof typeof before]]));
     const id = await starting;
     const { pk, sk } = runKey(id);
-    return { run: memory.peek(pk, sk) as unknown as Run, ...(grown as typeof after), ms: restedAt(id) - before.ms };
+    return { run: memory.peek(pk, sk) as unknown as Run, ...(grown as typeof after), ms: finishedAt(id) - before.ms };
   }
 
   return {

@@ -1,5 +1,5 @@
+import type { Harness } from '../../../support/harness/harness.ts';
 import type { Queued } from '../../../support/ports/memory-queues.ts';
-import type { Workbench } from '../../../support/ports/workbench.ts';
 
 /** Simulated timers, earliest first. */
 export interface Waits {
@@ -29,7 +29,7 @@ export function simulatedWaits(now: () => number): Waits {
 export type Concurrency = Readonly<Record<Queued['queue'], number>>;
 
 /** A real component that takes part and may send messages. */
-export interface Elsewhere {
+export interface ExternalWork {
   moves(): boolean;
 }
 
@@ -39,10 +39,10 @@ export interface Elsewhere {
  * @throws Error on deadlock.
  */
 export async function playOut(
-  { queues, clock, deliver }: Pick<Workbench, 'queues' | 'clock' | 'deliver'>,
+  { queues, clock, deliver }: Pick<Harness, 'queues' | 'clock' | 'deliver'>,
   waits: Waits,
   slots: Concurrency,
-  elsewhere: Elsewhere = { moves: () => false },
+  elsewhere: ExternalWork = { moves: () => false },
 ): Promise<void> {
   const working: Record<Queued['queue'], number> = { control: 0, lines: 0 };
   const free = () => (['control', 'lines'] as const).filter((queue) => working[queue] < slots[queue]);

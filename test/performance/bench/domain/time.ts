@@ -1,5 +1,5 @@
-import { atLeast, type Row, told } from '../row.ts';
-import { type Counted, type DomainBench, linesOf, openDomain } from './runs.ts';
+import { atLeast, type Row, withoutBudget } from '../row.ts';
+import { type DomainBench, linesOf, openDomain, type RunCounts } from './runs.ts';
 
 interface Setting {
   readonly lines: number;
@@ -47,10 +47,14 @@ async function withSlowStores(): Promise<Row> {
   const runs: Timed[] = [];
   for (const kind of kinds) runs.push(timed(kind, setting, await played(bench, kind, setting)));
   const value = Math.min(...runs.map((run) => run.percent));
-  return told('scheduling efficiency, N 200, L 100 ms, C 50, K 1, 5 ms per table request', { value, unit: ' %', details: runs.map((run) => run.text) });
+  return withoutBudget('scheduling efficiency, N 200, L 100 ms, C 50, K 1, 5 ms per table request', {
+    value,
+    unit: ' %',
+    details: runs.map((run) => run.text),
+  });
 }
 
-function played(bench: DomainBench, kind: Kind, { lines, depth }: Setting): Promise<Counted> {
+function played(bench: DomainBench, kind: Kind, { lines, depth }: Setting): Promise<RunCounts> {
   const intent = kind === 'plan' || kind === 'destroy' ? kind : 'apply';
   return bench.run(linesOf('timed', lines, { depth, text: kind === 'update' ? '2' : '1' }), { intent, name: 'timed' });
 }
@@ -61,7 +65,7 @@ interface Timed {
   readonly sound: boolean;
 }
 
-function timed(kind: Kind, { lines, latency, concurrency, depth }: Setting, { run, ms, providerCalls }: Counted): Timed {
+function timed(kind: Kind, { lines, latency, concurrency, depth }: Setting, { run, ms, providerCalls }: RunCounts): Timed {
   const calls = providerCalls / lines;
   const bound = Math.max(Math.ceil(lines / concurrency), depth) * calls * latency;
   const percent = (100 * bound) / ms;

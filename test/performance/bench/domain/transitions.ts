@@ -5,24 +5,24 @@ import { createMachines } from '../../../../infra/local/states/machines.ts';
 import type { StateMachine } from '../../../../shared/ports/state-machine.ts';
 import type { SendState } from '../../../support/ports/memory-state-machine.ts';
 import { atMost, type Row } from '../row.ts';
-import { type Counted, type DomainBench, linesOf, openDomain } from './runs.ts';
+import { type DomainBench, linesOf, openDomain, type RunCounts } from './runs.ts';
 
 const perQuestion = 10;
 const arn = 'arn:aws:states:us-east-1:000000000000:stateMachine:Approvals';
 
 /** Counts transitions of the real state machine definition. */
 export async function transitions(): Promise<Row[]> {
-  return [await ungated(), await asked(3), await asked(100), await askedTwice(100)];
+  return [await ungated(), await asked(3), await asked(100), await measureTwoApprovals(100)];
 }
 
 async function ungated(): Promise<Row> {
-  const { bench, entered } = openAsking();
+  const { bench, entered } = openApprovalBench();
   const { run } = await bench.run(linesOf('u', 3), { intent: 'apply', name: 'u' });
   return atMost('transitions: run without approval', 0, { value: entered().length, sound: run.outcome === 'complete' });
 }
 
 async function asked(lines: number): Promise<Row> {
-  const { bench, entered } = openAsking();
+  const { bench, entered } = openApprovalBench();
   const run = await parked(bench, lines, 'once');
   const done = await bench.approve(run.run);
   return atMost(`transitions per approval request: ${lines} lines`, perQuestion, {
@@ -33,8 +33,8 @@ async function asked(lines: number): Promise<Row> {
 }
 
 /** Makes the plan stale after approval, so one execution handles two approval requests. */
-async function askedTwice(lines: number): Promise<Row> {
-  const { bench, entered } = openAsking();
+async function measureTwoApprovals(lines: number): Promise<Row> {
+  const { bench, entered } = openApprovalBench();
   await bench.approve((await parked(bench, lines, 'twice')).run);
   const before = entered().length;
   const second = await parked(bench, lines, 'twice', '2');
@@ -51,18 +51,18 @@ async function askedTwice(lines: number): Promise<Row> {
   });
 }
 
-const parked = (bench: DomainBench, lines: number, name: string, text = '1'): Promise<Counted> =>
+const parked = (bench: DomainBench, lines: number, name: string, text = '1'): Promise<RunCounts> =>
   bench.run(linesOf(name, lines, { text }), { intent: 'apply', name, environment: 'production' });
 
 /** A harness that requests approval as an installation does. */
-export interface Asking {
+export interface ApprovalBench {
   readonly bench: DomainBench;
   /** Names of the states that all executions have entered. */
   readonly entered: () => string[];
 }
 
 /** Runs the application with the emulator's state machine. */
-export function openAsking(): Asking {
+export function openApprovalBench(): ApprovalBench {
   const machines = createMachines(() => undefined);
   const started: string[] = [];
   const port = (send: SendState): StateMachine => {
@@ -78,7 +78,7 @@ export function openAsking(): Asking {
     };
   };
   const entered = () => started.flatMap((execution) => machines.describe(execution)?.entered ?? []);
-  return { bench: openDomain({ machine: { port, moves: () => machines.moving() > 0 } }), entered };
+  return { bench: openDomain({ machine: { port, moves: () => machines.active() > 0 } }), entered };
 }
 
 const messageOf = (body: string): Parameters<SendState>[0] => {

@@ -1,5 +1,5 @@
-import { atMost, type Row, told } from '../row.ts';
-import { type Counted, type DomainBench, linesOf, openDomain, type Shape } from './runs.ts';
+import { atMost, type Row, withoutBudget } from '../row.ts';
+import { type DomainBench, linesOf, openDomain, type RunCounts, type Shape } from './runs.ts';
 
 /** Subtracting two plan sizes removes the fixed cost of a run. */
 const [few, many] = [10, 60];
@@ -20,7 +20,7 @@ export async function writesPerLine(): Promise<Row[]> {
     atMost('writes per line: unchanged', 6, figureOf(unchanged)),
     atMost('writes per line: create', 9, figureOf(create)),
     atMost('writes per line: update', 9, figureOf(update)),
-    told('writes per line: destroy', figureOf(destroy)),
+    withoutBudget('writes per line: destroy', figureOf(destroy)),
     atMost('writes per additional resource', 1, { value: (three.writes - create.writes) / 2, digits: 2 }),
     atMost('writes per dependency edge', 1, { value: chained.writes - create.writes, digits: 2 }),
     atMost('writes per line: approval overhead on a create', 4, {
@@ -44,13 +44,13 @@ async function perLine(bench: DomainBench, intent: 'plan' | 'apply' | 'destroy',
   const per = (of: 'writes' | 'reads' | 'messages') => (large[of] - small[of]) / (many - few);
   return { writes: per('writes'), reads: per('reads'), messages: per('messages'), sound: isComplete(small) && isComplete(large) };
 
-  function sized(lines: number): Promise<Counted> {
+  function sized(lines: number): Promise<RunCounts> {
     const scope = `${name}-${lines}`;
     return bench.run(linesOf(scope, lines, shape), { intent, name: scope });
   }
 }
 
-const isComplete = ({ run }: Counted): boolean => run.outcome === 'complete';
+const isComplete = ({ run }: RunCounts): boolean => run.outcome === 'complete';
 
 async function gatedPerLine(bench: DomainBench): Promise<{ writes: number; asking: number; sound: boolean }> {
   const [small, large] = [await sized(few), await sized(many)];
@@ -58,7 +58,7 @@ async function gatedPerLine(bench: DomainBench): Promise<{ writes: number; askin
   const applying = (large.applied.writes - small.applied.writes) / (many - few);
   return { writes: asking + applying, asking, sound: isComplete(small.applied) && isComplete(large.applied) };
 
-  async function sized(lines: number): Promise<{ asked: Counted; applied: Counted }> {
+  async function sized(lines: number): Promise<{ asked: RunCounts; applied: RunCounts }> {
     const scope = `gated-${lines}`;
     const asked = await bench.run(linesOf(scope, lines), { intent: 'apply', name: scope, environment: 'production' });
     return { asked, applied: await bench.approve(asked.run) };

@@ -1,4 +1,4 @@
-import { atMost, type Row, told } from '../row.ts';
+import { atMost, type Row, withoutBudget } from '../row.ts';
 import { type Bench, type Line, type Measured, openBench, type Requests } from './runs.ts';
 
 const writeKinds = ['dynamodb.PutItem', 'dynamodb.UpdateItem', 'dynamodb.DeleteItem'];
@@ -52,12 +52,14 @@ function writesRow(kind: Kind, { requests, sound }: PerLine): Row {
   const value = writeKinds.reduce((sum, name) => sum + (requests[name] ?? 0), 0);
   const figure = { value, sound, details: [asText(requests)] };
   const limit = limits[kind];
-  return limit === undefined ? told(`local emulator, writes per line: ${kind}`, figure) : atMost(`local emulator, writes per line: ${kind}`, limit, figure);
+  return limit === undefined
+    ? withoutBudget(`local emulator, writes per line: ${kind}`, figure)
+    : atMost(`local emulator, writes per line: ${kind}`, limit, figure);
 }
 
 function callsRow(op: string, found: Record<Kind, PerLine>): Row {
   const details = [kinds.map((kind) => `${kind} ${found[kind].providerCalls.toFixed(1)}`).join(', ')];
-  return told(`provider calls per line (k) to create: ${op}`, {
+  return withoutBudget(`provider calls per line (k) to create: ${op}`, {
     value: found.create.providerCalls,
     digits: 1,
     details,

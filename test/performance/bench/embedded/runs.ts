@@ -1,7 +1,7 @@
 /** Runs large plans on the local emulator and counts their requests. */
 import { createHash } from 'node:crypto';
+import { localTiming } from '../../../../infra/constructs/timing.ts';
 import { demo } from '../../../../infra/simulator/seed.ts';
-import { localTiming } from '../../../../infra/timing.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { sqs } from '../../../../shared/platform/aws/aws-clients.ts';
 import { sqsQueues } from '../../../../shared/platform/aws/sqs-queues.ts';

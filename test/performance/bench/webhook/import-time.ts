@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import type { Bundle } from '../../../../infra/bundle.ts';
 import { median } from '../median.ts';
-import { type Row, told } from '../row.ts';
+import { type Row, withoutBudget } from '../row.ts';
 
 const samples = 7;
 
@@ -21,7 +21,7 @@ export async function importTimes(folder: string, made: readonly Bundle[]): Prom
   for (const { name, bytes } of functions) {
     const full = median(times.get(name) as number[]);
     rows.push(
-      told(`import ${name}, against an empty process`, {
+      withoutBudget(`import ${name}, against an empty process`, {
         value: full / bare,
         digits: 1,
         unit: ' ×',

@@ -1,9 +1,9 @@
 /** Canary secrets that must never appear in responses or logs. */
 
 import type { Random } from '../../../simulation/interleaving/random.ts';
-import { placeOf, spellings } from '../../../simulation/property/oracles/i1-no-secret.ts';
+import { indexOfSecret, spellings } from '../../../simulation/property/oracles/i1-no-secret.ts';
 import { secrets } from '../../../simulation/property/plan.ts';
-import { signingSecret } from '../../../support/ports/in-slack.ts';
+import { signingSecret } from '../../../support/harness/slack.ts';
 
 /** The webhook signing secret for these tests. */
 export const webhookSecret = 'canary-of-the-webhook-secret-4711';
@@ -17,9 +17,9 @@ export const carried = 'sk-live-c4n4ry0f7h31npu7';
 const wanted = [...new Set([webhookSecret, signingSecret, carried, ...Object.values(stackSecrets)].flatMap(spellings))];
 
 /** Describes the first leaked canary, if any. */
-export function canaryIn(told: unknown, ...more: readonly string[]): string | undefined {
-  const text = wordsOf(told).join('\n');
-  const at = placeOf(text, [...wanted, ...more]);
+export function canaryIn(output: unknown, ...more: readonly string[]): string | undefined {
+  const text = stringsIn(output).join('\n');
+  const at = indexOfSecret(text, [...wanted, ...more]);
   return at < 0 ? undefined : `I1: a secret leaked: … ${text.slice(Math.max(0, at - 100), at + 40)}`;
 }
 
@@ -36,9 +36,9 @@ export function planted(value: unknown, random: Random): unknown {
 }
 
 /** Collects all strings and keys without escaping nested JSON again. */
-function wordsOf(told: unknown): string[] {
-  if (typeof told === 'string') return [told];
-  if (typeof told !== 'object' || told === null) return [];
-  if (Array.isArray(told) || told instanceof Set) return [...told].flatMap(wordsOf);
-  return Object.entries(told).flatMap(([name, value]) => [name, ...wordsOf(value)]);
+function stringsIn(output: unknown): string[] {
+  if (typeof output === 'string') return [output];
+  if (typeof output !== 'object' || output === null) return [];
+  if (Array.isArray(output) || output instanceof Set) return [...output].flatMap(stringsIn);
+  return Object.entries(output).flatMap(([name, value]) => [name, ...stringsIn(value)]);
 }

@@ -14,7 +14,7 @@ import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
 import { canaryIn, carried } from './canaries.ts';
 import { damagedText, damagedValue, oddTexts } from './damage.ts';
-import type { Answered, Door } from './door.ts';
+import type { EntryPoint, InputResult } from './entry-point.ts';
 import { goodPlan, goodPolicy } from './files.ts';
 
 const flags = [
@@ -66,7 +66,7 @@ function typed(random: Random): string[] {
   return random.chance(0.8) ? [random.one(Object.keys(commands)), ...words] : words;
 }
 
-function parsed(random: Random): Answered {
+function parsed(random: Random): InputResult {
   const argv = typed(random);
   try {
     const line = parseCommandLine(argv, '0.0.0');
@@ -94,7 +94,7 @@ function toolOutput(random: Random): Uint8Array {
 }
 
 /** Uses a temporary folder in which a file is corrupt, empty, a directory or missing. */
-async function carriedOut(random: Random): Promise<Answered> {
+async function runRandomCommand(random: Random): Promise<InputResult> {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-bad-'));
   const put = (name: string, bytes: Uint8Array): void => {
     if (random.chance(0.04)) mkdirSync(join(cwd, name));
@@ -122,22 +122,23 @@ async function carriedOut(random: Random): Promise<Answered> {
     printDiagnostics(console, answer);
     console.result(answer.text(console.screen));
     console.end();
-    return judged(answer.problem?.code ?? `exit ${answer.exit}`, said.join('').replaceAll(cwd, ''), hidden);
+    return checkOutput(answer.problem?.code ?? `exit ${answer.exit}`, said.join('').replaceAll(cwd, ''), hidden);
   } catch (error) {
     if (!(error instanceof LockkeeperError) || error.code === 'INTERNAL') throw error;
-    return judged(error.code, error.message.replaceAll(cwd, ''), hidden);
+    return checkOutput(error.code, error.message.replaceAll(cwd, ''), hidden);
   } finally {
     rmSync(cwd, { recursive: true });
   }
 }
 
 /** Output must be printable and free of secrets. */
-function judged(answer: string, told: string, hidden: boolean): Answered {
-  const leaked = hidden ? canaryIn(told) : undefined;
+function checkOutput(answer: string, outputText: string, hidden: boolean): InputResult {
+  const leaked = hidden ? canaryIn(outputText) : undefined;
   if (leaked) return { answer, wrong: leaked };
-  const control = /(?!\n)[\p{Cc}\p{Cf}]/u.exec(told);
-  if (control) return { answer, wrong: `a control character is printed: ${JSON.stringify(told.slice(Math.max(0, control.index - 80), control.index + 20))}` };
-  return { answer, ...(told.trim() === '' ? { wrong: 'nothing is printed' } : {}) };
+  const control = /(?!\n)[\p{Cc}\p{Cf}]/u.exec(outputText);
+  if (control)
+    return { answer, wrong: `a control character is printed: ${JSON.stringify(outputText.slice(Math.max(0, control.index - 80), control.index + 20))}` };
+  return { answer, ...(outputText.trim() === '' ? { wrong: 'nothing is printed' } : {}) };
 }
 
 function invocationOf(argv: readonly string[]) {
@@ -146,8 +147,8 @@ function invocationOf(argv: readonly string[]) {
   return line.invocation;
 }
 
-export const typedCommands: Door = {
+export const typedCommands: EntryPoint = {
   name: 'command',
   count: 900,
-  send: async (random) => (random.chance(0.5) ? parsed(random) : carriedOut(random)),
+  send: async (random) => (random.chance(0.5) ? parsed(random) : runRandomCommand(random)),
 };

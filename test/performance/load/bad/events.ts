@@ -7,19 +7,19 @@ import { handleInteraction } from '../../../../functions/slack-interaction/inter
 import { deliveryHeaders } from '../../../../infra/simulator/github/deliver.ts';
 import { signed } from '../../../../infra/simulator/slack/press.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
-import { signingSecret } from '../../../support/ports/in-slack.ts';
-import { openWorkbench } from '../../../support/ports/workbench.ts';
+import { createHarness } from '../../../support/harness/harness.ts';
+import { signingSecret } from '../../../support/harness/slack.ts';
 import { canaryIn, webhookSecret } from './canaries.ts';
 import { damagedText, damagedValue } from './damage.ts';
-import type { Answered, Door } from './door.ts';
+import type { EntryPoint, InputResult } from './entry-point.ts';
 
 const folder = new URL('../../../../events/samples/', import.meta.url);
 const samples = readdirSync(folder).map((file) => ({ file, value: JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as unknown }));
 const hooks = samples.filter(({ file }) => file.startsWith('github-'));
 const click = samples.find(({ file }) => file === 'slack-block-actions.json')?.value as object;
 
-const bench = openWorkbench('deployed');
-const handleHook = webhook({ ...bench.world(), secret: async () => webhookSecret, allows: allowList('*') });
+const harness = createHarness('deployed');
+const handleHook = webhook({ ...harness.world(), secret: async () => webhookSecret, allows: allowList('*') });
 
 const eventName = (file: string): string =>
   file
@@ -41,27 +41,27 @@ const requestOf = (bytes: Buffer, headers: Record<string, string | undefined>, r
 };
 
 /** The status must be an expected one, and rejected requests must store nothing. */
-async function judged(
+async function checkResponse(
   statuses: readonly number[],
   taking: readonly number[],
   send: () => Promise<{ statusCode?: number | undefined; body?: string | undefined }>,
-): Promise<Answered> {
-  const [written, queued, said] = [bench.memory.writes.length, bench.queues.sent.length, bench.logged.length];
+): Promise<InputResult> {
+  const [written, queued, said] = [harness.memory.writes.length, harness.queues.sent.length, harness.logged.length];
   const { statusCode = 0, body = '' } = await send();
-  const stored = bench.memory.writes.length > written || bench.queues.sent.length > queued;
-  const told = JSON.stringify(bench.logged.slice(said)) + body;
-  bench.memory.writes.length = 0;
-  bench.memory.calls.length = 0;
-  bench.queues.sent.length = 0;
-  bench.logged.length = 0;
-  for (let mail = bench.queues.take(); mail; mail = bench.queues.take());
+  const stored = harness.memory.writes.length > written || harness.queues.sent.length > queued;
+  const outputText = JSON.stringify(harness.logged.slice(said)) + body;
+  harness.memory.writes.length = 0;
+  harness.memory.calls.length = 0;
+  harness.queues.sent.length = 0;
+  harness.logged.length = 0;
+  for (let mail = harness.queues.take(); mail; mail = harness.queues.take());
   if (!statuses.includes(statusCode)) return { answer: String(statusCode), wrong: `answered ${statusCode} ${body}` };
   if (stored && !taking.includes(statusCode)) return { answer: String(statusCode), wrong: `answered ${statusCode}, and something was stored` };
-  const leaked = canaryIn(told);
+  const leaked = canaryIn(outputText);
   return { answer: String(statusCode), ...(leaked ? { wrong: leaked } : {}) };
 }
 
-export const webhooks: Door = {
+export const webhooks: EntryPoint = {
   name: 'webhook',
   count: 1_500,
   async send(random) {
@@ -76,24 +76,24 @@ export const webhooks: Door = {
     if (random.chance(0.1)) headers['x-hub-signature-256'] = random.one(['', 'sha256=', 'sha1=00', `sha256=${'0'.repeat(64)}`, 'sha256=é', undefined]);
     if (random.chance(0.1)) headers['x-github-event'] = random.one(['', 'push', 'no_such_event', '__proto__', 'constructor', undefined]);
     const request = requestOf(bytes, headers, random);
-    return judged([200, 202, 204, 400, 401, 403, 413], [202], () => handleHook(request, {} as Context));
+    return checkResponse([200, 202, 204, 400, 401, 403, 413], [202], () => handleHook(request, {} as Context));
   },
 };
 
-export const clicks: Door = {
+export const clicks: EntryPoint = {
   name: 'slack',
   count: 700,
   async send(random) {
     const payload = damagedValue(click, random);
-    const { headers, body } = signed((payload ?? {}) as object, signingSecret, bench.clock.now() + random.one([0, 0, 0, 0, 0, 0, 0, 0, -400_000, 400_000]));
+    const { headers, body } = signed((payload ?? {}) as object, signingSecret, harness.clock.now() + random.one([0, 0, 0, 0, 0, 0, 0, 0, -400_000, 400_000]));
     const bytes = random.chance(0.15) ? damagedText(body, random) : Buffer.from(body);
     const shown: Record<string, string | undefined> = { ...headers };
     if (random.chance(0.1)) shown['x-slack-signature'] = random.one(['', 'v0=', `v0=${'0'.repeat(64)}`, undefined]);
     if (random.chance(0.1)) shown['x-slack-request-timestamp'] = random.one(['', 'now', '1e99', '-1', undefined]);
-    const { table, queues, ids, log } = bench.world();
+    const { table, queues, ids, log } = harness.world();
     const request = requestOf(bytes, shown, random);
-    return judged([200, 400, 401, 404, 413], [200], () =>
-      handleInteraction({ table, queues, ids, log, clock: bench.clock, signingSecret: async () => signingSecret }, request),
+    return checkResponse([200, 400, 401, 404, 413], [200], () =>
+      handleInteraction({ table, queues, ids, log, clock: harness.clock, signingSecret: async () => signingSecret }, request),
     );
   },
 };

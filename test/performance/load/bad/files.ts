@@ -4,7 +4,7 @@ import type { Problem } from '../../../../shared/errors/error.ts';
 import { readPlan } from '../../../../shared/plan/read.ts';
 import { readPolicy } from '../../../../shared/policy/read.ts';
 import { damagedText } from './damage.ts';
-import type { Door } from './door.ts';
+import type { EntryPoint } from './entry-point.ts';
 
 /** A plan with every kind of line. */
 export const goodPlan = `version: 1
@@ -57,7 +57,7 @@ const bombs: readonly ((size: number) => string)[] = [
 type Read = { readonly problems: readonly Problem[]; readonly accepted: boolean };
 
 /** Usually corrupts a valid file, and sometimes generates a YAML bomb. */
-const reader = (name: string, count: number, good: string, read: (bytes: Uint8Array) => Read): Door => ({
+const reader = (name: string, count: number, good: string, read: (bytes: Uint8Array) => Read): EntryPoint => ({
   name,
   count,
   async send(random) {
@@ -68,8 +68,8 @@ const reader = (name: string, count: number, good: string, read: (bytes: Uint8Ar
     if (accepted) return { answer: 'accepted: still a good one' };
     const [first] = problems;
     if (!first) return { answer: 'refused', wrong: 'refused without a reason' };
-    const told = problems.every(({ message, at }) => /\S/.test(message) && message.length < 2_000 && (at?.line ?? 1) >= 1);
-    return { answer: first.code, ...(told ? {} : { wrong: `malformed error or missing position: ${JSON.stringify(first).slice(0, 200)}` }) };
+    const areProblemsUsable = problems.every(({ message, at }) => /\S/.test(message) && message.length < 2_000 && (at?.line ?? 1) >= 1);
+    return { answer: first.code, ...(areProblemsUsable ? {} : { wrong: `malformed error or missing position: ${JSON.stringify(first).slice(0, 200)}` }) };
   },
 });
 

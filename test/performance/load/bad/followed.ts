@@ -3,13 +3,13 @@
 import { pressed } from '../../../../infra/simulator/slack/press.ts';
 import type { Simulator } from '../../../simulation/crash/simulator.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
-import { differing, worldOf } from '../../../simulation/property/oracles/world.ts';
-import { runsOf } from '../../../simulation/property/stage.ts';
+import { differing, stateSnapshot } from '../../../simulation/property/oracles/snapshot.ts';
+import { runsOf } from '../../../simulation/property/state.ts';
 import { webhookSecret } from '../../../support/harness/handlers.ts';
 import { canaryIn } from './canaries.ts';
 import { codesOf } from './codes-of.ts';
 import { damagedValue, oddValue } from './damage.ts';
-import type { Door } from './door.ts';
+import type { EntryPoint } from './entry-point.ts';
 import { hooks, released } from './sent.ts';
 
 /** Sends one unusual event. @returns its name. */
@@ -31,11 +31,11 @@ const approvers: ReadonlySet<string> = new Set(['U0000ROBIN', 'U0000ALEX', 'U000
 
 async function click(simulator: Simulator, random: Random): Promise<string> {
   const press = { user: random.one(['U0000ROBIN', 'U0000ALEX', 'U0STRANGER']), button: random.one(['Approve', 'Reject'] as const) };
-  const payload = odd(pressed(simulator.bench.slack.state, press), random);
-  const asking = runsOf(simulator.bench).find(({ phase }) => phase === 'awaiting');
+  const payload = odd(pressed(simulator.harness.slack.state, press), random);
+  const asking = runsOf(simulator.harness).find(({ phase }) => phase === 'awaiting');
   // The I7 oracle needs a record of each approver's decision.
   await simulator.interact(payload);
-  const isTaken = simulator.bench.queues.waiting().length > 0;
+  const isTaken = simulator.harness.queues.waiting().length > 0;
   if (isTaken && asking?.question && approvers.has((payload as { user?: { id?: string } }).user?.id ?? '')) {
     const { q, digest } = asking.question;
     simulator.answers.push({
@@ -44,7 +44,7 @@ async function click(simulator: Simulator, random: Random): Promise<string> {
       digest,
       verdict: press.button === 'Approve' ? 'approve' : 'reject',
       inTime: true,
-      at: simulator.bench.clock.now(),
+      at: simulator.harness.clock.now(),
     });
   }
   return press.button;
@@ -54,26 +54,26 @@ async function click(simulator: Simulator, random: Random): Promise<string> {
 async function accepted(simulator: Simulator, random: Random, send: Sender): Promise<string> {
   for (let times = 0; times < 200; times += 1) {
     const name = await send(simulator, random);
-    if (simulator.bench.queues.waiting().length > 0) return name;
+    if (simulator.harness.queues.waiting().length > 0) return name;
   }
   throw new Error('none of 200 odd events is accepted');
 }
 
 /** @param recorded the log message for an accepted event, and its id field. */
-const followed = (name: string, count: number, send: Sender, recorded: readonly [message: string, id: string]): Door => ({
+const followed = (name: string, count: number, send: Sender, recorded: readonly [message: string, id: string]): EntryPoint => ({
   name,
   count,
   async send(random) {
     const simulator = await released();
-    const { bench } = simulator;
-    bench.clock.advance(1_000);
-    const [said, before] = [bench.logged.length, standingOf(simulator)];
+    const { harness } = simulator;
+    harness.clock.advance(1_000);
+    const [said, before] = [harness.logged.length, standingOf(simulator)];
     const what = await accepted(simulator, random, send);
-    await simulator.rest();
+    await simulator.runUntilIdle();
     const [outcome, silent] = outcomeOf(simulator, said, before, recorded);
-    const sinks = [bench.logged.slice(said), [...bench.code.checks], [...bench.code.comments], bench.slack.state, bench.queues.sent, bench.memory.items()];
+    const sinks = [harness.logged.slice(said), [...harness.code.checks], [...harness.code.comments], harness.slack.state, harness.queues.sent, harness.memory.items()];
     const leaked = canaryIn(sinks, webhookSecret);
-    const wrong = [...simulator.judge(), ...(leaked ? [leaked] : []), ...(silent ? [silent] : []), ...(await lost(simulator))][0];
+    const wrong = [...simulator.violations(), ...(leaked ? [leaked] : []), ...(silent ? [silent] : []), ...(await lost(simulator))][0];
     return { answer: `${what}: ${outcome}`, ...(wrong ? { wrong } : {}) };
   },
 });
@@ -82,7 +82,7 @@ export const followedHooks = followed('accepted webhook', 400, hook, ['event rec
 export const followedClicks = followed('accepted click', 150, click, ['slack click recorded and queued', 'delivery']);
 
 /** Each run's outcome or phase. */
-const standingOf = ({ bench }: Simulator): ReadonlyMap<string, string> => new Map(runsOf(bench).map(({ id, phase, outcome }) => [id, outcome ?? phase]));
+const standingOf = ({ harness }: Simulator): ReadonlyMap<string, string> => new Map(runsOf(harness).map(({ id, phase, outcome }) => [id, outcome ?? phase]));
 
 /** Categorizes the outcome and reports events or failures that went unexplained. */
 function outcomeOf(
@@ -91,31 +91,31 @@ function outcomeOf(
   before: ReadonlyMap<string, string>,
   [recorded, id]: readonly [message: string, id: string],
 ): readonly [outcome: string, silent?: string] {
-  const { bench } = simulator;
-  const told = bench.logged.slice(said);
-  const event = told.find(({ message }) => message === recorded)?.fields?.[id];
-  const dealt = told.some(({ message, fields }) => message !== recorded && fields?.[id] === event);
-  const moved = runsOf(bench).filter((run) => before.get(run.id) !== (run.outcome ?? run.phase));
-  if (!dealt && moved.length === 0) return ['silence', `the event's outcome was not logged: ${JSON.stringify(told).slice(0, 300)}`];
-  const [failed] = moved.filter((run) => run.outcome === 'failed' && codesOf(bench, run).length === 0);
+  const { harness } = simulator;
+  const newLogLines = harness.logged.slice(said);
+  const event = newLogLines.find(({ message }) => message === recorded)?.fields?.[id];
+  const dealt = newLogLines.some(({ message, fields }) => message !== recorded && fields?.[id] === event);
+  const moved = runsOf(harness).filter((run) => before.get(run.id) !== (run.outcome ?? run.phase));
+  if (!dealt && moved.length === 0) return ['silence', `the event's outcome was not logged: ${JSON.stringify(newLogLines).slice(0, 300)}`];
+  const [failed] = moved.filter((run) => run.outcome === 'failed' && codesOf(harness, run).length === 0);
   if (failed) return ['failed', `run ${failed.id} failed, and there is no code that says why`];
-  const ends = moved.map((run) => (run.outcome === 'failed' ? `failed ${codesOf(bench, run)}` : (run.outcome ?? run.phase)));
+  const ends = moved.map((run) => (run.outcome === 'failed' ? `failed ${codesOf(harness, run)}` : (run.outcome ?? run.phase)));
   return [moved.length > 0 ? [...new Set(ends)].sort().join(' and ') : 'nothing is to be done, says the log'];
 }
 
 /** Finds unfinished events, dead letters, internal errors and changes caused by redelivery. */
 async function lost(simulator: Simulator): Promise<string[]> {
-  const { bench, delivered } = simulator;
-  const open = bench.memory.items().filter(({ kind, status }) => (kind === 'intake' || kind === 'slack') && status !== 'done');
+  const { harness, delivered } = simulator;
+  const open = harness.memory.items().filter(({ kind, status }) => (kind === 'intake' || kind === 'slack') && status !== 'done');
   const dead = delivered.filter((mail) => mail.dead);
-  const raw = bench.logged.filter(({ level, fields }) => level === 'error' && JSON.stringify(fields ?? {}).includes('INTERNAL'));
-  const now = worldOf(simulator);
+  const raw = harness.logged.filter(({ level, fields }) => level === 'error' && JSON.stringify(fields ?? {}).includes('INTERNAL'));
+  const now = stateSnapshot(simulator);
   await simulator.resend();
-  await simulator.rest();
+  await simulator.runUntilIdle();
   return [
     ...open.map((item) => `I11: an event is ${String(item['status'])}`),
     ...raw.map(({ message, fields }) => `${message}: ${JSON.stringify(fields)}`),
     ...dead.map(({ message }) => `I11: ${JSON.stringify(message)} is a dead letter`),
-    ...differing(now, worldOf(simulator)).map((part) => `I10: ${part} changed when the event came again`),
+    ...differing(now, stateSnapshot(simulator)).map((part) => `I10: ${part} changed when the event came again`),
   ];
 }

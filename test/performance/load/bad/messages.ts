@@ -3,24 +3,24 @@ import type { Context, SQSEvent, SQSRecord } from 'aws-lambda';
 import { deadLetterJob } from '../../../../functions/dead-letter/job.ts';
 import { lineJob } from '../../../../functions/line-worker/job.ts';
 import { controlJob } from '../../../../functions/run-controller/job.ts';
-import { recordOf } from '../../../support/house/mail.ts';
-import { openWorkbench } from '../../../support/ports/workbench.ts';
+import { createHarness } from '../../../support/harness/harness.ts';
+import { recordOf } from '../../../support/harness/poller.ts';
 import { canaryIn, planted } from './canaries.ts';
 import { damagedText, damagedValue } from './damage.ts';
-import type { Door } from './door.ts';
+import type { EntryPoint } from './entry-point.ts';
 import { messageSamples } from './events.ts';
 
-const bench = openWorkbench('deployed');
+const harness = createHarness('deployed');
 const handedBack: number[] = [];
 const handBack = async (_record: SQSRecord, seconds: number): Promise<void> => void handedBack.push(seconds);
-const log = () => bench.log;
+const log = () => harness.log;
 const jobs = {
-  control: controlJob(async () => bench.world(), handBack, log),
-  lines: lineJob(async () => bench.world(), handBack, log),
-  dead: deadLetterJob(() => bench.world(), handBack, log),
+  control: controlJob(async () => harness.world(), handBack, log),
+  lines: lineJob(async () => harness.world(), handBack, log),
+  dead: deadLetterJob(() => harness.world(), handBack, log),
 };
 
-export const messages: Door = {
+export const messages: EntryPoint = {
   name: 'queue message',
   count: 1_200,
   async send(random) {
@@ -29,20 +29,20 @@ export const messages: Door = {
     const body = random.chance(0.2) ? damagedText(text, random).toString() : text;
     const queue = random.one(['control', 'lines', 'dead'] as const);
     const record: SQSRecord = { ...recordOf({ queue: 'control', message: { format: 1, run: 'r', group: 'g' }, at: 0 }, 1, 'm-1'), body };
-    const [written, said] = [bench.memory.writes.length, bench.logged.length];
+    const [written, said] = [harness.memory.writes.length, harness.logged.length];
     handedBack.length = 0;
     const { batchItemFailures } = await jobs[queue]({ Records: [record] } as SQSEvent, {} as Context);
     // A command for an unknown repository may be processed. Other messages must change nothing.
-    const changed = bench.memory.writes.slice(written).filter(({ applied, key }) => applied && !key.pk.startsWith('SCHEDULE'));
-    const told = bench.logged.slice(said);
-    bench.queues.sent.length = 0;
-    for (let mail = bench.queues.take(); mail; mail = bench.queues.take());
-    const leaked = canaryIn(told);
+    const changed = harness.memory.writes.slice(written).filter(({ applied, key }) => applied && !key.pk.startsWith('SCHEDULE'));
+    const newLogLines = harness.logged.slice(said);
+    harness.queues.sent.length = 0;
+    for (let mail = harness.queues.take(); mail; mail = harness.queues.take());
+    const leaked = canaryIn(newLogLines);
     if (leaked) return { answer: 'told', wrong: leaked };
     if (batchItemFailures.length === 0) return { answer: 'nothing to do' };
     if (changed.length > 0) return { answer: 'not acknowledged', wrong: `not acknowledged, and it wrote ${JSON.stringify(changed[0]?.key)}` };
     if (handedBack.length > 0) return { answer: 'handed back' };
-    const why = told.find(({ level, fields }) => level === 'error' && fields?.['code'] !== undefined)?.fields;
+    const why = newLogLines.find(({ level, fields }) => level === 'error' && fields?.['code'] !== undefined)?.fields;
     if (!why) return { answer: 'not acknowledged', wrong: 'it is not acknowledged, and the log does not say why' };
     const code = String(why['code']);
     return { answer: `not acknowledged: ${code}`, ...(code === 'INTERNAL' ? { wrong: `INTERNAL: ${why['why']}` } : {}) };

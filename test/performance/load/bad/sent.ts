@@ -3,11 +3,11 @@ import { formatButtonId } from '../../../../events/check-button.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { approvalRequestTag } from '../../../../shared/store/approvals/approval-request.ts';
 import { deploymentHook, type Hook, pullHook, pushHook } from '../../../simulation/crash/hooks.ts';
+import { pushed } from '../../../simulation/crash/scenarios/approval.ts';
 import { openSimulator, type Simulator } from '../../../simulation/crash/simulator.ts';
-import { pushed } from '../../../simulation/crash/stories/approval.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
-import { runsOf } from '../../../simulation/property/stage.ts';
-import { commitOf, repository } from '../../../support/ports/workbench.ts';
+import { runsOf } from '../../../simulation/property/state.ts';
+import { commitOf, repository } from '../../../support/harness/harness.ts';
 import { stackSecrets } from './canaries.ts';
 
 const author = 'mona';
@@ -21,20 +21,20 @@ const changes = [
 /** A released pull request, and a production run awaiting approval. */
 export async function released(): Promise<Simulator> {
   const simulator = openSimulator();
-  const { bench } = simulator;
+  const { harness } = simulator;
   // GitHub, not the event, determines which repository a name refers to.
-  bench.code.repository = repository;
-  bench.code.people.set(author, 'write');
-  for (const [name, value] of Object.entries(stackSecrets)) bench.secrets.set(name, value);
+  harness.code.repository = repository;
+  harness.code.people.set(author, 'write');
+  for (const [name, value] of Object.entries(stackSecrets)) harness.secrets.set(name, value);
   await pushed(
     simulator,
     'main',
     changes.map((line) => ({ ...line, id: `${line.id}-main`, things: { [`${line.id}-main`]: '1' } })),
   );
-  bench.pull(7, 'one', changes);
+  harness.pull(7, 'one', changes);
   await simulator.hook(pullHook('opened', 7, 'one'));
-  await simulator.rest();
-  const phases = runsOf(bench)
+  await simulator.runUntilIdle();
+  const phases = runsOf(harness)
     .map(({ phase }) => phase)
     .sort();
   if (phases.join() !== 'awaiting,done') throw new Error(`the simulator’s runs rest in ${phases}`);
@@ -46,10 +46,10 @@ const around = (): Pick<Record<string, unknown>, string> => {
   return { repository: own, sender };
 };
 
-type Made = (simulator: Simulator, random: Random) => Hook;
+type HookBuilder = (simulator: Simulator, random: Random) => Hook;
 
-const asking = ({ bench }: Simulator): Run => runsOf(bench).find(({ phase }) => phase === 'awaiting') as Run;
-const over = ({ bench }: Simulator): Run => runsOf(bench).find(({ phase }) => phase === 'done') as Run;
+const asking = ({ harness }: Simulator): Run => runsOf(harness).find(({ phase }) => phase === 'awaiting') as Run;
+const over = ({ harness }: Simulator): Run => runsOf(harness).find(({ phase }) => phase === 'done') as Run;
 
 const words: readonly ((run: Run) => string)[] = [
   () => '/lockkeeper retry',
@@ -68,7 +68,7 @@ const words: readonly ((run: Run) => string)[] = [
 ];
 
 /** One good event of each kind that starts something. */
-export const hooks: readonly Made[] = [
+export const hooks: readonly HookBuilder[] = [
   (_simulator, random) => pullHook(random.one(['opened', 'synchronize', 'reopened', 'closed']), 7, random.one(['one', 'two', 'main'])),
   () => {
     const { event, payload } = pullHook('opened', 7, 'one');
@@ -96,7 +96,7 @@ export const hooks: readonly Made[] = [
   }),
   (simulator, random) => {
     const body = random.one(words)(asking(simulator));
-    simulator.bench.code.written.set(commentId, { login: author, body });
+    simulator.harness.code.written.set(commentId, { login: author, body });
     const issue = { number: 7, state: 'open', pull_request: {} };
     return { event: 'issue_comment', payload: { action: 'created', issue, comment: { id: commentId, body }, ...around() } };
   },

@@ -3,10 +3,10 @@ import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { parseReceipt } from '../../../../shared/store/receipts/chain.ts';
 import { findChainFault } from '../../../../shared/store/receipts/verify-chain.ts';
 import { findReadableReceipt } from '../../../../shared/workflows/recover/readable-receipt.ts';
-import { openWorkbench, type Workbench } from '../../../support/ports/workbench.ts';
+import { createHarness, type Harness } from '../../../support/harness/harness.ts';
 import { canaryIn, stackSecrets } from './canaries.ts';
 import { damagedText, damagedValue } from './damage.ts';
-import type { Answered, Door } from './door.ts';
+import type { EntryPoint, InputResult } from './entry-point.ts';
 
 const chain = [
   { id: 'a', things: { a: { secret: 'env://DATABASE_URL' } } },
@@ -14,25 +14,25 @@ const chain = [
 ];
 
 /** A scope with two receipts. */
-async function released(): Promise<Workbench> {
-  const bench = openWorkbench();
-  for (const [name, value] of Object.entries(stackSecrets)) bench.secrets.set(name, value);
-  await bench.release(7, 'one', chain);
-  bench.clock.advance(1000);
-  await bench.release(7, 'two', [...chain, { id: 'c', things: { c: '2' } }]);
-  return bench;
+async function released(): Promise<Harness> {
+  const harness = createHarness();
+  for (const [name, value] of Object.entries(stackSecrets)) harness.secrets.set(name, value);
+  await harness.release(7, 'one', chain);
+  harness.clock.advance(1000);
+  await harness.release(7, 'two', [...chain, { id: 'c', things: { c: '2' } }]);
+  return harness;
 }
 
-let kept: Promise<{ readonly bench: Workbench; readonly back: () => void }> | undefined;
+let kept: Promise<{ readonly harness: Harness; readonly back: () => void }> | undefined;
 const scope = async () => {
-  kept ??= released().then((bench) => ({ bench, back: bench.keep() }));
-  const { bench, back } = await kept;
+  kept ??= released().then((harness) => ({ harness, back: harness.keep() }));
+  const { harness, back } = await kept;
   back();
-  return bench;
+  return harness;
 };
 
 /** Only coded errors are acceptable. */
-async function clear(work: () => unknown): Promise<Answered> {
+async function clear(work: () => unknown): Promise<InputResult> {
   try {
     await work();
     return { answer: 'read' };
@@ -43,50 +43,52 @@ async function clear(work: () => unknown): Promise<Answered> {
   }
 }
 
-export const receipts: Door = {
+export const receipts: EntryPoint = {
   name: 'receipt',
   count: 500,
   async send(random) {
-    const bench = await scope();
-    const key = bench.bucket.keys().find((one) => one.endsWith('/latest.json')) as string;
-    const bodies = bench.bucket.bodies(key);
+    const harness = await scope();
+    const key = harness.bucket.keys().find((one) => one.endsWith('/latest.json')) as string;
+    const bodies = harness.bucket.bodies(key);
     const good = bodies.at(-1) as string;
     const bad = random.chance(0.3) ? damagedText(good, random).toString() : (JSON.stringify(damagedValue(JSON.parse(good), random)) ?? '');
     const read = await clear(() => parseReceipt(bad));
     if (read.wrong) return read;
     const told = await clear(() => findChainFault([bad, ...bodies]));
     if (told.wrong) return told;
-    const objects = { ...bench.bucket.objects, get: async () => ({ body: bad, etag: 'e', version: 'v' }) };
+    const objects = { ...harness.bucket.objects, get: async () => ({ body: bad, etag: 'e', version: 'v' }) };
     const found = await clear(() => findReadableReceipt(objects, key.slice('receipts/'.length, -'/latest.json'.length)));
     return found.wrong ? found : read;
   },
 };
 
-export const items: Door = {
+export const items: EntryPoint = {
   name: 'stored item',
   count: 400,
   async send(random) {
-    const bench = await scope();
-    const all = bench.memory.items().filter(({ sk, pk }) => (pk.startsWith('SCOPE#') && !sk.startsWith('SURFACE')) || (pk.startsWith('RUN#') && sk === 'META'));
+    const harness = await scope();
+    const all = harness.memory
+      .items()
+      .filter(({ sk, pk }) => (pk.startsWith('SCOPE#') && !sk.startsWith('SURFACE')) || (pk.startsWith('RUN#') && sk === 'META'));
     const { pk, sk, ...attributes } = random.one(all);
     const bad = damagedValue(attributes, random);
     if (typeof bad !== 'object' || bad === null || Array.isArray(bad)) return { answer: 'no item: the table would not hold it' };
-    await bench.memory.table.write({ pk, sk }, { put: bad as Record<string, unknown> }, { is: 'always' });
-    const sent = bench.provider.writes.length;
-    bench.pull(7, 'three', [...chain, { id: 'c', things: { c: '3' } }]);
-    const said = bench.logged.length;
+    await harness.memory.table.write({ pk, sk }, { put: bad as Record<string, unknown> }, { is: 'always' });
+    const sent = harness.provider.writes.length;
+    harness.pull(7, 'three', [...chain, { id: 'c', things: { c: '3' } }]);
+    const said = harness.logged.length;
     try {
-      await bench.event('synchronize', 7, 'three');
-      await bench.quiet();
+      await harness.event('synchronize', 7, 'three');
+      await harness.quiet();
     } catch (error) {
       return { answer: 'thrown', wrong: `${pk} ${sk}: ${String(error).slice(0, 300)}` };
     }
-    const raw = bench.logged.slice(said).find(({ level, message }) => level === 'thrown' && !/^(LockkeeperError|ResponseLost|Again)/.test(message));
+    const raw = harness.logged.slice(said).find(({ level, message }) => level === 'thrown' && !/^(LockkeeperError|ResponseLost|Again)/.test(message));
     if (raw) return { answer: 'thrown', wrong: `${pk} ${sk} ${JSON.stringify(bad).slice(0, 160)}: ${raw.message.slice(0, 200)}` };
-    const leaked = canaryIn([bench.logged.slice(said), [...bench.code.checks], [...bench.code.comments]]);
+    const leaked = canaryIn([harness.logged.slice(said), [...harness.code.checks], [...harness.code.comments]]);
     if (leaked) return { answer: 'told', wrong: `${pk} ${sk}: ${leaked}` };
-    const gone = bench.provider.find('a') === undefined;
+    const gone = harness.provider.find('a') === undefined;
     if (gone) return { answer: 'lost', wrong: `${pk} ${sk}: the resource of a corrupt item was deleted` };
-    return { answer: bench.provider.writes.length > sent ? 'went on' : 'stopped' };
+    return { answer: harness.provider.writes.length > sent ? 'went on' : 'stopped' };
   },
 };

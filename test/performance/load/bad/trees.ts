@@ -5,12 +5,12 @@ import type { Problem } from '../../../../shared/errors/error.ts';
 import { readPlan } from '../../../../shared/plan/read.ts';
 import type { Random } from '../../../simulation/interleaving/random.ts';
 import { reportsOf } from '../../../simulation/property/report.ts';
+import { commitOf, createHarness, planPath } from '../../../support/harness/harness.ts';
 import { exampleRegistry } from '../../../support/ports/example-op.ts';
-import { commitOf, openWorkbench, planPath } from '../../../support/ports/workbench.ts';
 import { canaryIn, carried, stackSecrets } from './canaries.ts';
 import { codesOf } from './codes-of.ts';
 import { damagedValue } from './damage.ts';
-import type { Answered, Door } from './door.ts';
+import type { EntryPoint, InputResult } from './entry-point.ts';
 import { goodPlan } from './files.ts';
 
 /** A plan that the harness can run. */
@@ -70,31 +70,31 @@ function misplaced(problems: readonly Problem[], text: string): string | undefin
   return wrong && `malformed error, or missing code or position: ${JSON.stringify(wrong).slice(0, 300)}`;
 }
 
-const bench = openWorkbench();
-for (const [name, value] of Object.entries(stackSecrets)) bench.secrets.set(name, value);
-const back = bench.keep();
+const harness = createHarness();
+for (const [name, value] of Object.entries(stackSecrets)) harness.secrets.set(name, value);
+const back = harness.keep();
 
 /** Planning must succeed or fail with a code, and change nothing. */
-async function planned(text: string): Promise<Answered> {
+async function planned(text: string): Promise<InputResult> {
   back();
-  bench.code.commit(commitOf('tree'), planPath, text);
-  const [written, said] = [bench.provider.writes.length, bench.logged.length];
-  const id = await bench.command({ intent: 'plan', commit: 'tree' });
-  await bench.quiet();
-  const run = await bench.run(id);
-  const report = reportsOf(bench, id).at(-1);
-  const codes = codesOf(bench, run);
+  harness.code.commit(commitOf('tree'), planPath, text);
+  const [written, said] = [harness.provider.writes.length, harness.logged.length];
+  const id = await harness.command({ intent: 'plan', commit: 'tree' });
+  await harness.quiet();
+  const run = await harness.run(id);
+  const report = reportsOf(harness, id).at(-1);
+  const codes = codesOf(harness, run);
   const answer = run.outcome === 'complete' ? 'planned' : `${run.outcome ?? run.phase} ${codes}`;
-  const raw = bench.logged.slice(said).find(({ level }) => level === 'thrown');
-  const leaked = canaryIn([bench.logged.slice(said), report, bench.memory.items()]);
-  if (bench.provider.writes.length > written) return { answer, wrong: 'I4: a plan wrote to the provider' };
+  const raw = harness.logged.slice(said).find(({ level }) => level === 'thrown');
+  const leaked = canaryIn([harness.logged.slice(said), report, harness.memory.items()]);
+  if (harness.provider.writes.length > written) return { answer, wrong: 'I4: a plan wrote to the provider' };
   if (run.phase !== 'done' || (run.outcome !== 'complete' && codes.length === 0))
     return { answer, wrong: `the run rests in ${run.phase}, ${run.outcome}, and has no code` };
   if (codes.some((code) => notAPlans.has(code)) || raw) return { answer, wrong: `${JSON.stringify(run.problem ?? raw ?? report).slice(0, 500)}` };
   return { answer, ...(leaked ? { wrong: leaked } : {}) };
 }
 
-export const trees: Door = {
+export const trees: EntryPoint = {
   name: 'plan tree',
   count: 1_200,
   async send(random) {

@@ -3,7 +3,7 @@ import { recordOverrideForRun } from '../../../../shared/store/overrides/adoptio
 import { overrideForLineCommand } from '../../../../shared/store/overrides/line-command.ts';
 import type { NewOverride } from '../../../../shared/store/overrides/override.ts';
 import { runIdOf } from '../../../../shared/store/runs/create-run.ts';
-import { scopeOf } from '../../../support/ports/workbench.ts';
+import { scopeOf } from '../../../support/harness/harness.ts';
 import type { Call } from '../gate.ts';
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
@@ -14,17 +14,17 @@ import { close, deliverUntil, line } from './deliveries.ts';
 const patches = ({ port, about }: Call): boolean => port === 'provider' && about.includes('"method":"PATCH"');
 
 /** Lets pull request 7 adopt the existing `a`, and pauses its worker before the overwrite. */
-async function takingOver(simulator: Simulator): Promise<Worker> {
-  const { bench } = simulator;
-  bench.provider.edit('a', 'first');
-  bench.clock.advance(1000);
-  bench.pull(7, 'one', [{ id: 'a', things: { a: 'ours' } }]);
+async function startAdoption(simulator: Simulator): Promise<Worker> {
+  const { harness } = simulator;
+  harness.provider.edit('a', 'first');
+  harness.clock.advance(1000);
+  harness.pull(7, 'one', [{ id: 'a', things: { a: 'ours' } }]);
   const start = 'a command';
   const run = runIdOf(start, { plan: { name: 'main' }, environment: 'preview' });
-  const said = overrideForLineCommand({ verb: 'adopt', line: 'a' }, { name: 'kim', through: 'machine' }, new Date(bench.clock.now()).toISOString());
-  const writer = { table: bench.memory.table, clock: bench.clock, ids: { fresh: () => 'of a word' } };
+  const said = overrideForLineCommand({ verb: 'adopt', line: 'a' }, { name: 'kim', through: 'machine' }, new Date(harness.clock.now()).toISOString());
+  const writer = { table: harness.memory.table, clock: harness.clock, ids: { fresh: () => 'of a word' } };
   await recordOverrideForRun(writer, scopeOf(7), start, run, said as NewOverride);
-  await bench.command({ start, commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', adopt: 'a' } });
+  await harness.command({ start, commit: 'one', scope: 'pr-7', branch: 'feat-7', pullRequest: 7, options: { busy: 'fail', adopt: 'a' } });
   const worker = await deliverUntil(simulator, line('a'));
   await worker.until(patches);
   return worker;
@@ -32,15 +32,15 @@ async function takingOver(simulator: Simulator): Promise<Worker> {
 
 async function closed(simulator: Simulator, commit = 'one'): Promise<string | undefined> {
   await close(simulator, commit);
-  await simulator.rest();
-  return simulator.bench.provider.find('a')?.value;
+  await simulator.runUntilIdle();
+  return simulator.harness.provider.find('a')?.value;
 }
 
 /** Crashes the worker between the overwrite and its ledger record. */
-async function diedOver(simulator: Simulator): Promise<void> {
-  const worker = await takingOver(simulator);
+async function crashAfterOverwrite(simulator: Simulator): Promise<void> {
+  const worker = await startAdoption(simulator);
   await worker.step('after');
-  await simulator.rest();
+  await simulator.runUntilIdle();
 }
 
 export const adoptionCases: readonly Case[] = [
@@ -50,7 +50,7 @@ export const adoptionCases: readonly Case[] = [
     source: 'm7-small 7c-1, findings 21',
     guards: ['I2'],
     async play(simulator) {
-      await diedOver(simulator);
+      await crashAfterOverwrite(simulator);
       const left = await closed(simulator);
       if (left !== 'first') throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
     },
@@ -61,14 +61,14 @@ export const adoptionCases: readonly Case[] = [
     source: 'm7-small 7c-2, findings 21',
     guards: ['I2'],
     async play(simulator) {
-      await diedOver(simulator);
-      simulator.bench.clock.advance(1000);
-      simulator.bench.pull(7, 'two', [{ id: 'a', things: { a: 'ours still' } }]);
+      await crashAfterOverwrite(simulator);
+      simulator.harness.clock.advance(1000);
+      simulator.harness.pull(7, 'two', [{ id: 'a', things: { a: 'ours still' } }]);
       await simulator.hook(pullHook('synchronize', 7, 'two'));
       const worker = await deliverUntil(simulator, line('a'));
       await worker.until(patches);
       await worker.step('after');
-      await simulator.rest();
+      await simulator.runUntilIdle();
       const left = await closed(simulator, 'two');
       if (left !== 'first') throw new Error(`I2: expected the original value after the destroy, found ${left ?? 'nothing'}`);
     },
@@ -79,8 +79,8 @@ export const adoptionCases: readonly Case[] = [
     source: 'm7-small 7c-4, findings 21',
     guards: ['I5'],
     async play(simulator) {
-      await diedOver(simulator);
-      simulator.bench.provider.edit('a', 'by hand');
+      await crashAfterOverwrite(simulator);
+      simulator.harness.provider.edit('a', 'by hand');
       const left = await closed(simulator);
       if (left !== 'by hand') throw new Error(`I5: expected the manual change after the destroy, found ${left ?? 'nothing'}`);
     },

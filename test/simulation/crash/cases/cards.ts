@@ -1,35 +1,35 @@
 /** Outdated Slack cards, for closed or superseded approval requests (P7). */
-import { answerIn } from '../../../support/ports/in-slack.ts';
-import { runsOf } from '../../property/stage.ts';
+import { decisionIn } from '../../../support/harness/slack.ts';
+import { runsOf } from '../../property/state.ts';
+import { approve, approveAll, newest } from '../scenario.ts';
+import { first, inProduction, next, pushed } from '../scenarios/approval.ts';
 import type { Simulator } from '../simulator.ts';
-import { first, inProduction, next, pushed } from '../stories/approval.ts';
-import { approve, approveAll, newest } from '../story.ts';
 import type { Worker } from '../worker.ts';
 import type { Case } from './case.ts';
-import { deliverDue, pastLease, untilAbout } from './deliveries.ts';
+import { deliverDue, pastLease, runUntilCall } from './deliveries.ts';
 
 /** Applies the first commit and leaves the second waiting for approval. */
-async function asked(simulator: Simulator): Promise<void> {
+async function awaitingApproval(simulator: Simulator): Promise<void> {
   await inProduction(simulator, first);
   await pushed(simulator, 'two', next);
-  await simulator.rest();
+  await simulator.runUntilIdle();
 }
 
 /** Makes the plan stale and pauses the step that updates the card. A newer commit then takes the card over. */
 async function late(simulator: Simulator): Promise<Worker> {
-  await asked(simulator);
-  simulator.bench.provider.remove('b');
+  await awaitingApproval(simulator);
+  simulator.harness.provider.remove('b');
   await simulator.click(approve);
-  const worker = await untilAbout(simulator, ({ port, method, about }) => port === 'chat' && method === 'update' && about.includes('"Approve"'));
-  simulator.bench.clock.advance(pastLease);
+  const worker = await runUntilCall(simulator, ({ port, method, about }) => port === 'chat' && method === 'update' && about.includes('"Approve"'));
+  simulator.harness.clock.advance(pastLease);
   await pushed(simulator, 'three', next);
   await deliverDue(simulator);
   return worker;
 }
 
-function mustAsk(simulator: Simulator): void {
-  const asking = runsOf(simulator.bench).find(({ phase }) => phase === 'awaiting');
-  const { run } = answerIn(simulator.button(approve));
+function assertCardIsCurrent(simulator: Simulator): void {
+  const asking = runsOf(simulator.harness).find(({ phase }) => phase === 'awaiting');
+  const { run } = decisionIn(simulator.button(approve));
   if (asking?.id !== run) throw new Error(`I11: the Slack card is for run ${run}, but ${asking ? `run ${asking.id}` : 'no run'} is waiting for approval`);
 }
 
@@ -45,13 +45,13 @@ export const cardCases: readonly Case[] = [
     source: 'protocol P7, a decision is of one question',
     guards: ['I7', 'I12'],
     async play(simulator) {
-      await asked(simulator);
+      await awaitingApproval(simulator);
       const before = simulator.button({ ...approve, user: 'U0000ALEX' });
-      simulator.bench.provider.remove('b');
+      simulator.harness.provider.remove('b');
       await simulator.click(approve);
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await simulator.click(before);
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await approveAll(simulator);
       mustComplete(simulator);
     },
@@ -65,7 +65,7 @@ export const cardCases: readonly Case[] = [
       const worker = await late(simulator);
       await worker.run();
       await deliverDue(simulator);
-      mustAsk(simulator);
+      assertCardIsCurrent(simulator);
       await approveAll(simulator);
       mustComplete(simulator);
     },
@@ -77,7 +77,7 @@ export const cardCases: readonly Case[] = [
     guards: ['I11'],
     async play(simulator) {
       await (await late(simulator)).step('after');
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await approveAll(simulator);
       mustComplete(simulator);
     },

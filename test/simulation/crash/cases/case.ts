@@ -1,7 +1,7 @@
-import type { Invariant } from '../judged.ts';
+import type { Invariant } from '../coverage.ts';
+import { collectResult, type SimulationResult, violationOf } from '../result.ts';
+import { runFinalChecks } from '../scenario.ts';
 import { openSimulator, type Simulator, type SimulatorOptions } from '../simulator.ts';
-import { lastly } from '../story.ts';
-import { sentenceOf, type Told, toldOf } from '../told.ts';
 
 /** A model's counterexample, replayed against the real code by pausing and crashing workers at chosen calls. */
 export interface Case {
@@ -19,27 +19,27 @@ export interface Case {
 }
 
 /** Runs a case until idle, checks the invariants, then runs the common final checks. */
-export async function tellCase({ options, play }: Pick<Case, 'options' | 'play'>): Promise<Told> {
+export async function runCase({ options, play }: Pick<Case, 'options' | 'play'>): Promise<SimulationResult> {
   const simulator = openSimulator(options);
-  return toldOf(simulator, async () => {
+  return collectResult(simulator, async () => {
     const broken: string[] = [];
-    const said = (error: unknown): void => void broken.push(sentenceOf(error));
+    const said = (error: unknown): void => void broken.push(violationOf(error));
     await play(simulator).catch(said);
-    await simulator.rest().catch(said);
-    broken.push(...simulator.judge());
-    return broken.length > 0 ? broken : ends(simulator);
+    await simulator.runUntilIdle().catch(said);
+    broken.push(...simulator.violations());
+    return broken.length > 0 ? broken : finishCase(simulator);
   });
 }
 
 /** Clears provider faults and completes the deployment, so that the final release can succeed. */
-async function ends(simulator: Simulator): Promise<readonly string[]> {
-  const { code, provider } = simulator.bench;
+async function finishCase(simulator: Simulator): Promise<readonly string[]> {
+  const { code, provider } = simulator.harness;
   const pull = code.pulls.get(7);
   const commit = pull?.head.sha ?? code.tips.get('main') ?? '';
   provider.faults.clear();
   provider.deploy(commit, 'success');
-  return lastly(simulator, { commit, ...(pull ? { pull: 7 } : {}) });
+  return runFinalChecks(simulator, { commit, ...(pull ? { pull: 7 } : {}) });
 }
 
 /** Runs a case and returns its violations. */
-export const playCase = async (one: Pick<Case, 'options' | 'play'>): Promise<readonly string[]> => (await tellCase(one)).broken;
+export const playCase = async (one: Pick<Case, 'options' | 'play'>): Promise<readonly string[]> => (await runCase(one)).broken;

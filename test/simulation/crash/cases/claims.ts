@@ -1,36 +1,36 @@
 /** Races for resource ownership between scopes, manual changes and delayed workers (P4). */
-import { commitOf } from '../../../support/ports/workbench.ts';
+import { commitOf } from '../../../support/harness/harness.ts';
 import type { Call } from '../gate.ts';
 import { pullHook } from '../hooks.ts';
+import { thingsAt } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
-import { thingsAt } from '../story.ts';
 import { deletes, posts, writes } from './calls.ts';
 import type { Case } from './case.ts';
-import { close, deliverDue, deliverUntil, dieWithoutMessage, isOfRun, line, open, pastLease } from './deliveries.ts';
+import { close, crashWithoutRedelivery, deliverDue, deliverUntil, isOfRun, line, open, pastLease } from './deliveries.ts';
 
 const one = [{ id: 'a', things: { a: '1' } }];
 
 /** Opens pull request 8, which declares the same resource. */
 export async function openOther(simulator: Simulator): Promise<void> {
-  simulator.bench.clock.advance(1_000);
-  simulator.bench.pull(8, 'other', one);
+  simulator.harness.clock.advance(1_000);
+  simulator.harness.pull(8, 'other', one);
   await simulator.hook(pullHook('opened', 8, 'other'));
 }
 
 export async function closeOther(simulator: Simulator): Promise<void> {
-  const pull = simulator.bench.code.pulls.get(8);
-  if (pull) simulator.bench.code.pulls.set(8, { ...pull, open: false, head: { ...pull.head, sha: commitOf('other') } });
+  const pull = simulator.harness.code.pulls.get(8);
+  if (pull) simulator.harness.code.pulls.set(8, { ...pull, open: false, head: { ...pull.head, sha: commitOf('other') } });
   await simulator.hook(pullHook('closed', 8, 'other'));
 }
 
 const readsClaim = ({ port, method, about }: Call): boolean => port === 'table' && method === 'get' && about.includes('"CLAIM"');
 
 /** Closes all pull requests and checks that no resources remain. */
-async function judgeGone(simulator: Simulator, commit = 'one'): Promise<void> {
+async function assertAllDestroyed(simulator: Simulator, commit = 'one'): Promise<void> {
   await close(simulator, commit);
-  if (simulator.bench.code.pulls.has(8)) await closeOther(simulator);
-  await simulator.rest();
-  const left = thingsAt(simulator.bench);
+  if (simulator.harness.code.pulls.has(8)) await closeOther(simulator);
+  await simulator.runUntilIdle();
+  const left = thingsAt(simulator.harness);
   if (left.length > 0) throw new Error(`I8: ${left.join()} remains after all pull requests were closed`);
 }
 
@@ -57,8 +57,8 @@ export const claimCases: readonly Case[] = [
       await owner.run();
       await deliverDue(simulator);
       await thief.run();
-      await simulator.rest();
-      await judgeGone(simulator);
+      await simulator.runUntilIdle();
+      await assertAllDestroyed(simulator);
     },
   },
   {
@@ -70,17 +70,17 @@ export const claimCases: readonly Case[] = [
       await open(simulator, one);
       const owner = await deliverUntil(simulator, line('a'));
       await owner.until(writes('LEDGER#a'));
-      dieWithoutMessage(simulator, owner);
-      simulator.bench.clock.advance(pastLease);
+      crashWithoutRedelivery(simulator, owner);
+      simulator.harness.clock.advance(pastLease);
       await openOther(simulator);
       const thief = await deliverUntil(simulator, line('a'));
       await thief.until(writes('CLAIM'));
-      simulator.bench.pull(7, 'two', one);
+      simulator.harness.pull(7, 'two', one);
       await simulator.hook(pullHook('synchronize', 7, 'two'));
       await deliverDue(simulator);
       await thief.run();
-      await simulator.rest();
-      await judgeGone(simulator, 'two');
+      await simulator.runUntilIdle();
+      await assertAllDestroyed(simulator, 'two');
     },
   },
   {
@@ -90,17 +90,17 @@ export const claimCases: readonly Case[] = [
     guards: ['I5', 'I8'],
     async play(simulator) {
       await open(simulator, one);
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await close(simulator);
       const late = await deliverUntil(simulator, line('a'));
       await late.until(writes('CLAIM', '"delete"'));
-      simulator.bench.clock.advance(pastLease);
-      simulator.bench.pull(7, 'one', one);
+      simulator.harness.clock.advance(pastLease);
+      simulator.harness.pull(7, 'one', one);
       await simulator.hook(pullHook('reopened', 7, 'one'));
       await deliverDue(simulator);
       await late.run();
-      await simulator.rest();
-      await judgeGone(simulator, 'one');
+      await simulator.runUntilIdle();
+      await assertAllDestroyed(simulator, 'one');
     },
   },
   {
@@ -109,20 +109,20 @@ export const claimCases: readonly Case[] = [
     source: 'combined scopes ST 2, protocol P4 (found with our mark)',
     guards: ['I5'],
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       await open(simulator, one);
       const worker = await deliverUntil(simulator, line('a'));
       await worker.until(writes('CLAIM'));
-      bench.provider.edit('a', 'theirs');
+      harness.provider.edit('a', 'theirs');
       // Exceed the clock skew, so that the resource is clearly older than the intent (P4).
-      bench.clock.advance(40_000);
+      harness.clock.advance(40_000);
       await worker.until(posts('a'));
       worker.die();
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await close(simulator);
-      await simulator.rest();
-      if (bench.provider.names().join() !== 'a=theirs')
-        throw new Error(`I5: expected the manually created a, found ${bench.provider.names().join() || 'nothing'}`);
+      await simulator.runUntilIdle();
+      if (harness.provider.names().join() !== 'a=theirs')
+        throw new Error(`I5: expected the manually created a, found ${harness.provider.names().join() || 'nothing'}`);
     },
   },
   {
@@ -131,17 +131,17 @@ export const claimCases: readonly Case[] = [
     source: 'combined scopes ST 2b',
     guards: ['I5'],
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       await open(simulator, one);
       const worker = await deliverUntil(simulator, line('a'));
       await worker.until(posts('a'));
-      bench.provider.edit('a', 'theirs');
+      harness.provider.edit('a', 'theirs');
       await worker.run();
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await close(simulator);
-      await simulator.rest();
-      if (bench.provider.names().join() !== 'a=theirs')
-        throw new Error(`I5: expected the manually created a, found ${bench.provider.names().join() || 'nothing'}`);
+      await simulator.runUntilIdle();
+      if (harness.provider.names().join() !== 'a=theirs')
+        throw new Error(`I5: expected the manually created a, found ${harness.provider.names().join() || 'nothing'}`);
     },
   },
   {
@@ -153,7 +153,7 @@ export const claimCases: readonly Case[] = [
     options: { thingId: () => 'id-a-' },
     async play(simulator) {
       await open(simulator, one);
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await close(simulator);
       const destroying = await deliverUntil(simulator, line('a'));
       await destroying.until(deletes);
@@ -162,9 +162,9 @@ export const claimCases: readonly Case[] = [
       destroying.die();
       await openOther(simulator);
       await deliverDue(simulator);
-      const made = simulator.bench.provider.find('a') !== undefined;
-      await simulator.rest();
-      if (made && !simulator.bench.provider.find('a')) throw new Error('I5: the destroy of pull request 7 deleted a resource of pull request 8');
+      const made = simulator.harness.provider.find('a') !== undefined;
+      await simulator.runUntilIdle();
+      if (made && !simulator.harness.provider.find('a')) throw new Error('I5: the destroy of pull request 7 deleted a resource of pull request 8');
     },
   },
   {
@@ -177,12 +177,12 @@ export const claimCases: readonly Case[] = [
       await (await deliverUntil(simulator, line('w'))).run();
       const settling = await deliverUntil(simulator, isOfRun(simulator));
       await settling.until(writes('HEAD'));
-      await simulator.bench.deployed('one', 'success');
+      await simulator.harness.deployed('one', 'success');
       await (await deliverUntil(simulator, (mail) => mail.queue === 'control' && !isOfRun(simulator)(mail))).run();
       await settling.run();
       // No sweep: its poll would hide a lost event.
       await simulator.quiet();
-      if (!simulator.bench.provider.find('w')) throw new Error('I11: the deployment is ready, but the waiting line was never applied');
+      if (!simulator.harness.provider.find('w')) throw new Error('I11: the deployment is ready, but the waiting line was never applied');
     },
   },
 ];

@@ -1,20 +1,20 @@
 /** With maximum clock skew, a lease holder must still stop before another run can take the lease (P1.2, P3). */
-import { houseTiming } from '../../../support/house/house.ts';
-import { scopeOf } from '../../../support/ports/workbench.ts';
+import { deployedTiming } from '../../../support/harness/cloud-harness.ts';
+import { scopeOf } from '../../../support/harness/harness.ts';
 import type { Simulator } from '../simulator.ts';
 import type { Worker } from '../worker.ts';
 import { writes } from './calls.ts';
 import type { Case } from './case.ts';
 import { close, deliverDue, deliverUntil, line, open } from './deliveries.ts';
 
-const { skew, leaseTtl } = houseTiming;
+const { skew, leaseTtl } = deployedTiming;
 
 /** Pauses a worker before its intent. Both the worker and the lease grant use a slow clock. */
 async function behind(simulator: Simulator, wait: number): Promise<Worker> {
   simulator.skew = () => -skew;
   await open(simulator, [{ id: 'a', things: { a: '1' } }]);
   const worker = await deliverUntil(simulator, line('a'));
-  simulator.bench.clock.advance(wait);
+  simulator.harness.clock.advance(wait);
   await worker.until(writes('LEDGER#a'));
   return worker;
 }
@@ -27,12 +27,12 @@ function betweenClocks(id: string, name: string, source: string, wait: number): 
     source,
     guards: ['I8', 'I9'],
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       const late = await behind(simulator, wait);
-      const expiresAt = Number(bench.memory.peek(`SCOPE#${scopeOf(7)}`, 'LEASE')?.['expiresAt']);
-      bench.clock.set(expiresAt - skew - 1000);
+      const expiresAt = Number(harness.memory.peek(`SCOPE#${scopeOf(7)}`, 'LEASE')?.['expiresAt']);
+      harness.clock.set(expiresAt - skew - 1000);
       await late.step();
-      bench.clock.advance(2000);
+      harness.clock.advance(2000);
       simulator.skew = () => skew;
       await close(simulator);
       await deliverDue(simulator);

@@ -1,25 +1,25 @@
 /** Late, reordered and lost events. Runs must follow GitHub's current state, not the event (P6). */
-import { commitOf, planOf, planPath } from '../../../support/ports/workbench.ts';
+import { commitOf, planOf, planPath } from '../../../support/harness/harness.ts';
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
 import type { Case } from './case.ts';
 import { close } from './deliveries.ts';
 
-type Told = readonly ['opened' | 'synchronize' | 'reopened' | 'closed', string];
+type PullEvent = readonly ['opened' | 'synchronize' | 'reopened' | 'closed', string];
 
 /** Each commit sets `a` to the commit's name. */
 const changesOf = (commit: string): object[] => [{ id: 'a', things: { a: commit } }];
 
 /** Updates the pull request without sending a webhook. */
-function stands({ bench }: Simulator, commit: string, isOpen: boolean): void {
-  bench.pull(7, commit, changesOf(commit));
-  const pull = bench.code.pulls.get(7);
-  if (pull) bench.code.pulls.set(7, { ...pull, open: isOpen, head: { ...pull.head, sha: commitOf(commit) } });
+function setPullRequest({ harness }: Simulator, commit: string, isOpen: boolean): void {
+  harness.pull(7, commit, changesOf(commit));
+  const pull = harness.code.pulls.get(7);
+  if (pull) harness.code.pulls.set(7, { ...pull, open: isOpen, head: { ...pull.head, sha: commitOf(commit) } });
 }
 
 /** The environment must match the pull request's final state. */
-function judgeEnvironment({ bench }: Simulator, commit: string | undefined): void {
-  const held = bench.provider.names().join();
+function assertEnvironment({ harness }: Simulator, commit: string | undefined): void {
+  const held = harness.provider.names().join();
   if (commit === undefined && held !== '') throw new Error(`I8: the pull request is closed, and its environment holds ${held}`);
   if (commit !== undefined && held !== `a=${commit}`)
     throw new Error(`I10: the pull request is open at ${commit}, and its environment holds ${held || 'nothing'}`);
@@ -30,7 +30,7 @@ function outOfOrder(
   id: string,
   name: string,
   source: string,
-  { first, last, told }: { first: Told; last: readonly [string, boolean]; told: readonly Told[] },
+  { first, last, told }: { first: PullEvent; last: readonly [string, boolean]; told: readonly PullEvent[] },
 ): Case {
   return {
     id,
@@ -38,18 +38,18 @@ function outOfOrder(
     source,
     guards: ['I8', 'I10'],
     async play(simulator) {
-      stands(simulator, first[1], true);
+      setPullRequest(simulator, first[1], true);
       await simulator.hook(pullHook(first[0], 7, first[1]));
-      await simulator.rest();
+      await simulator.runUntilIdle();
       const [commit, isOpen] = last;
-      for (const [, at] of told) simulator.bench.code.commit(commitOf(at), planPath, planOf(changesOf(at)));
-      stands(simulator, commit, isOpen);
+      for (const [, at] of told) simulator.harness.code.commit(commitOf(at), planPath, planOf(changesOf(at)));
+      setPullRequest(simulator, commit, isOpen);
       for (const [action, at] of told) {
-        simulator.bench.clock.advance(1_000);
+        simulator.harness.clock.advance(1_000);
         await simulator.hook(pullHook(action, 7, at));
-        await simulator.rest();
+        await simulator.runUntilIdle();
       }
-      judgeEnvironment(simulator, isOpen ? commit : undefined);
+      assertEnvironment(simulator, isOpen ? commit : undefined);
     },
   };
 }
@@ -112,12 +112,12 @@ export const intakeCases: readonly Case[] = [
     source: 'm5-intake 5-nosweep, findings 26',
     guards: ['I11'],
     async play(simulator) {
-      stands(simulator, 'one', true);
-      const empty = simulator.bench.queues.keep();
+      setPullRequest(simulator, 'one', true);
+      const empty = simulator.harness.queues.keep();
       await simulator.hook(pullHook('opened', 7, 'one'));
       empty();
-      await simulator.rest();
-      judgeEnvironment(simulator, 'one');
+      await simulator.runUntilIdle();
+      assertEnvironment(simulator, 'one');
     },
   },
   {
@@ -126,18 +126,18 @@ export const intakeCases: readonly Case[] = [
     source: 'm5-intake 5-nosweep, findings 26',
     guards: ['I11'],
     async play(simulator) {
-      stands(simulator, 'one', true);
+      setPullRequest(simulator, 'one', true);
       await simulator.hook(pullHook('opened', 7, 'one'));
       const intake = await simulator.take();
       await intake.until('queues.control');
-      const empty = simulator.bench.queues.keep();
+      const empty = simulator.harness.queues.keep();
       intake.die();
       empty();
-      await simulator.rest();
-      judgeEnvironment(simulator, 'one');
+      await simulator.runUntilIdle();
+      assertEnvironment(simulator, 'one');
       await close(simulator);
-      await simulator.rest();
-      judgeEnvironment(simulator, undefined);
+      await simulator.runUntilIdle();
+      assertEnvironment(simulator, undefined);
     },
   },
 ];

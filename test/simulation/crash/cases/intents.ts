@@ -1,12 +1,12 @@
 /** Abandoned and delayed intents while another scope wants the same resource (P4). */
 import { pullHook } from '../hooks.ts';
+import { thingsAt } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
-import { thingsAt } from '../story.ts';
 import type { Worker } from '../worker.ts';
 import { posts, writes } from './calls.ts';
 import type { Case } from './case.ts';
 import { closeOther, openOther } from './claims.ts';
-import { close, deliverDue, deliverUntil, dieWithoutMessage, line, open, pastLease } from './deliveries.ts';
+import { close, crashWithoutRedelivery, deliverDue, deliverUntil, line, open, pastLease } from './deliveries.ts';
 
 const one = [{ id: 'a', things: { a: '1' } }];
 
@@ -15,8 +15,8 @@ async function leftIntent(simulator: Simulator): Promise<void> {
   await open(simulator, one);
   const worker = await deliverUntil(simulator, line('a'));
   await worker.until(posts('a'));
-  dieWithoutMessage(simulator, worker);
-  simulator.bench.clock.advance(pastLease);
+  crashWithoutRedelivery(simulator, worker);
+  simulator.harness.clock.advance(pastLease);
 }
 
 /** Closes pull request 7 and pauses its destroy before the provider lookup. */
@@ -28,13 +28,13 @@ async function resolving(simulator: Simulator): Promise<Worker> {
 }
 
 /** Resources of pull request 8 must exist until it is closed. */
-async function judgeOthers(simulator: Simulator): Promise<void> {
+async function assertOtherScopeIntact(simulator: Simulator): Promise<void> {
   const made = simulator.sent.find(({ method, done, run }) => method === 'POST' && done && run.scope === 'pr-8')?.id;
-  await simulator.rest();
-  if (made && simulator.bench.provider.find('a')?.id !== made) throw new Error('I5: pull request 8 has made a, and the destroy of 7 has deleted it');
+  await simulator.runUntilIdle();
+  if (made && simulator.harness.provider.find('a')?.id !== made) throw new Error('I5: pull request 8 has made a, and the destroy of 7 has deleted it');
   await closeOther(simulator);
-  await simulator.rest();
-  if (thingsAt(simulator.bench).length > 0) throw new Error(`I8: every pull request is closed, and ${thingsAt(simulator.bench).join()} is there`);
+  await simulator.runUntilIdle();
+  if (thingsAt(simulator.harness).length > 0) throw new Error(`I8: every pull request is closed, and ${thingsAt(simulator.harness).join()} is there`);
 }
 
 export const intentCases: readonly Case[] = [
@@ -47,16 +47,16 @@ export const intentCases: readonly Case[] = [
       await open(simulator, one);
       const late = await deliverUntil(simulator, line('a'));
       await late.until(writes('LEDGER#a'));
-      simulator.bench.clock.advance(pastLease);
+      simulator.harness.clock.advance(pastLease);
       await openOther(simulator);
       const thief = await deliverUntil(simulator, line('a'));
       await thief.until(writes('CLAIM'));
       await late.step();
-      dieWithoutMessage(simulator, late);
+      crashWithoutRedelivery(simulator, late);
       await thief.run();
       await deliverDue(simulator);
       await close(simulator);
-      await judgeOthers(simulator);
+      await assertOtherScopeIntact(simulator);
     },
   },
   {
@@ -65,20 +65,20 @@ export const intentCases: readonly Case[] = [
     source: 'm2-claims 2-c3, findings 4, 22',
     guards: ['I8', 'I9'],
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       await leftIntent(simulator);
       const late = await resolving(simulator);
       await late.step();
-      bench.clock.advance(pastLease);
-      bench.pull(7, 'one', one);
+      harness.clock.advance(pastLease);
+      harness.pull(7, 'one', one);
       await simulator.hook(pullHook('reopened', 7, 'one'));
       await deliverDue(simulator);
       await late.run();
       await openOther(simulator);
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await close(simulator);
-      await simulator.rest();
-      if (thingsAt(bench).length > 0) throw new Error(`I8: the pull request that made it is closed, and ${thingsAt(bench).join()} is there`);
+      await simulator.runUntilIdle();
+      if (thingsAt(harness).length > 0) throw new Error(`I8: the pull request that made it is closed, and ${thingsAt(harness).join()} is there`);
       await closeOther(simulator);
     },
   },
@@ -90,11 +90,11 @@ export const intentCases: readonly Case[] = [
     async play(simulator) {
       await leftIntent(simulator);
       const late = await resolving(simulator);
-      simulator.bench.clock.advance(pastLease);
+      simulator.harness.clock.advance(pastLease);
       await openOther(simulator);
       await deliverDue(simulator, (mail) => mail.queue === 'control' || line('a')(mail));
       await late.run();
-      await judgeOthers(simulator);
+      await assertOtherScopeIntact(simulator);
     },
   },
 ];

@@ -1,7 +1,7 @@
 /** Two workers on one job, separated by its claim, deadline and attempt number (P1). */
 import { deletes, posts, writes, writesResult } from './calls.ts';
 import type { Case } from './case.ts';
-import { close, deliverDue, deliverUntil, dieWithoutMessage, isOfRun, line, open, pastClaim } from './deliveries.ts';
+import { close, crashWithoutRedelivery, deliverDue, deliverUntil, isOfRun, line, open, pastClaim } from './deliveries.ts';
 import { refuseInsertsWithoutLease } from './inserts.ts';
 import { refused } from './refused.ts';
 
@@ -19,7 +19,7 @@ export const jobCases: readonly Case[] = [
       const first = await deliverUntil(simulator, line('a'));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(posts('a'));
-      if (mail) simulator.again(mail);
+      if (mail) simulator.redeliver(mail);
       await deliverDue(simulator);
       await close(simulator);
       await deliverDue(simulator);
@@ -33,12 +33,12 @@ export const jobCases: readonly Case[] = [
     guards: ['I2', 'I9'],
     async play(simulator) {
       await open(simulator, one);
-      simulator.bench.provider.faults.fail(({ method }) => method === 'POST', refused);
+      simulator.harness.provider.faults.fail(({ method }) => method === 'POST', refused);
       const first = await deliverUntil(simulator, line('a'));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(writesResult('a'));
-      simulator.bench.clock.advance(pastClaim);
-      if (mail) simulator.again(mail);
+      simulator.harness.clock.advance(pastClaim);
+      if (mail) simulator.redeliver(mail);
       const second = await simulator.take(line('a'));
       await second.until(posts('a'));
       await first.run();
@@ -53,12 +53,12 @@ export const jobCases: readonly Case[] = [
     guards: ['I2', 'I9'],
     async play(simulator) {
       await open(simulator, [{ id: 'a', things: { a: '1', twin: '1' } }]);
-      simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'twin', refused, 2);
+      simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'twin', refused, 2);
       const first = await deliverUntil(simulator, line('a'));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(writesResult('a'));
-      simulator.bench.clock.advance(pastClaim);
-      if (mail) simulator.again(mail);
+      simulator.harness.clock.advance(pastClaim);
+      if (mail) simulator.redeliver(mail);
       const undoing = await deliverUntil(simulator, line('a', 'rolling-back'));
       await undoing.until(deletes);
       await first.run();
@@ -76,11 +76,11 @@ export const jobCases: readonly Case[] = [
       const first = await deliverUntil(simulator, isOfRun(simulator));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(writes('LEDGER#b'));
-      if (mail) simulator.again(mail);
+      if (mail) simulator.redeliver(mail);
       await deliverDue(simulator);
       await close(simulator);
       await deliverDue(simulator);
-      const before = simulator.bench.memory.writes.length;
+      const before = simulator.harness.memory.writes.length;
       await first.step();
       refuseInsertsWithoutLease(simulator, before);
     },
@@ -95,9 +95,9 @@ export const jobCases: readonly Case[] = [
       const first = await deliverUntil(simulator, line('a'));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(posts('a'));
-      if (mail) simulator.again(mail);
+      if (mail) simulator.redeliver(mail);
       await (await simulator.take(line('a'))).run();
-      dieWithoutMessage(simulator, first);
+      crashWithoutRedelivery(simulator, first);
     },
   },
 ];

@@ -1,6 +1,7 @@
 /** Delayed writes by a former lease holder (P3, P4). */
+
+import { scopeOf } from '../../../support/harness/harness.ts';
 import { receives } from '../../../support/ports/redelivery.ts';
-import { scopeOf } from '../../../support/ports/workbench.ts';
 import { pullHook } from '../hooks.ts';
 import type { Simulator } from '../simulator.ts';
 import type { Worker } from '../worker.ts';
@@ -15,8 +16,8 @@ const chain = [...one, { id: 'b', depends_on: ['a'], things: { b: '1' } }];
 
 /** Lets the lease expire and pauses the next commit's run before its first call. */
 async function nextRun(simulator: Simulator): Promise<Worker> {
-  simulator.bench.clock.advance(pastLease);
-  simulator.bench.pull(7, 'two', [{ id: 'a', things: { a: '2' } }]);
+  simulator.harness.clock.advance(pastLease);
+  simulator.harness.pull(7, 'two', [{ id: 'a', things: { a: '2' } }]);
   await simulator.hook(pullHook('synchronize', 7, 'two'));
   return deliverUntil(simulator, isOfRun(simulator));
 }
@@ -66,11 +67,11 @@ export const leaseCases: readonly Case[] = [
       const first = await deliverUntil(simulator, isOfRun(simulator));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(writes('LEDGER#a'));
-      simulator.bench.clock.advance(pastClaim);
-      if (mail) simulator.again(mail);
+      simulator.harness.clock.advance(pastClaim);
+      if (mail) simulator.redeliver(mail);
       await (await simulator.take(isOfRun(simulator))).run();
       await first.run();
-      const fence = simulator.bench.memory.peek(`SCOPE#${scopeOf(7)}`, 'LEASE')?.['fence'];
+      const fence = simulator.harness.memory.peek(`SCOPE#${scopeOf(7)}`, 'LEASE')?.['fence'];
       if (fence !== 1) throw new Error(`I9: a duplicate delivery raised the fence of its own run to ${String(fence)}`);
     },
   },
@@ -83,10 +84,10 @@ export const leaseCases: readonly Case[] = [
       await open(simulator, one);
       const late = await deliverUntil(simulator, line('a'));
       await late.until(({ port, method, about }) => port === 'table' && method === 'get' && about.includes('"sk":"LEDGER#a"'));
-      simulator.bench.clock.advance(pastLease);
+      simulator.harness.clock.advance(pastLease);
       await close(simulator);
       await deliverDue(simulator);
-      const before = simulator.bench.memory.writes.length;
+      const before = simulator.harness.memory.writes.length;
       await late.run();
       refuseInsertsWithoutLease(simulator, before);
     },
@@ -98,12 +99,12 @@ export const leaseCases: readonly Case[] = [
     guards: ['I2', 'I11'],
     async play(simulator) {
       await open(simulator, chain);
-      simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
+      simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
       const late = await deliverUntil(simulator, isOfRun(simulator));
       const [mail] = simulator.delivered.slice(-1);
       await late.until('table.query LINE#');
-      simulator.bench.clock.advance(pastClaim);
-      if (mail) simulator.again(mail);
+      simulator.harness.clock.advance(pastClaim);
+      if (mail) simulator.redeliver(mail);
       const undoing = await deliverUntil(simulator, line('a', 'rolling-back'));
       await undoing.until(({ port }) => port === 'provider');
       await late.run();

@@ -17,18 +17,18 @@ export const parentCases: readonly Case[] = [
     guards: ['I3', 'I5'],
     options: { registry: createRegistry([listItem as Op]), provider: list.http },
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       list.begin();
       const tip = '9'.repeat(40);
-      bench.code.commit(tip, 'lockkeeper.yaml', JSON.stringify({ version: 1, environments: { preview: { http_hosts: ['api.login.example'] } } }));
-      bench.code.tips.set('main', tip);
-      bench.pull(7, 'one', [item('a'), item('b')], { providers: { http: { login: { base_url: 'https://api.login.example' } } } });
+      harness.code.commit(tip, 'lockkeeper.yaml', JSON.stringify({ version: 1, environments: { preview: { http_hosts: ['api.login.example'] } } }));
+      harness.code.tips.set('main', tip);
+      harness.pull(7, 'one', [item('a'), item('b')], { providers: { http: { login: { base_url: 'https://api.login.example' } } } });
       await simulator.hook(pullHook('opened', 7, 'one'));
       const first = await deliverUntil(simulator, line('a'));
       await first.until(({ port, about }) => port === 'provider' && !about.includes('"method":"GET"'));
       await (await simulator.take(line('b'))).run();
       await first.run();
-      await simulator.rest();
+      await simulator.runUntilIdle();
       const missing = [theirs, 'https://a.example', 'https://b.example'].filter((one) => !list.items().includes(one));
       if (missing.length > 0) throw new Error(`I3: items are missing from the list after the run: ${missing.join()}`);
     },

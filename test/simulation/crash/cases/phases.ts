@@ -1,8 +1,8 @@
 /** Crashes and races at phase and round transitions (P1.5, P2). */
-import { thingsAt } from '../story.ts';
+import { thingsAt } from '../scenario.ts';
 import { deletesOpenWork, posts, writes, writesResult } from './calls.ts';
 import type { Case } from './case.ts';
-import { close, control, deliverDue, deliverUntil, dieWithoutMessage, isOfRun, line, open, pastClaim, pastLease, runOf } from './deliveries.ts';
+import { close, control, crashWithoutRedelivery, deliverDue, deliverUntil, isOfRun, line, open, pastClaim, pastLease, runOf } from './deliveries.ts';
 import { refused } from './refused.ts';
 
 const chain = [
@@ -47,11 +47,11 @@ export const phaseCases: readonly Case[] = [
       const first = await deliverUntil(simulator, line('a'));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(writes('OPEN#1#applying#b'));
-      if (mail) simulator.again(mail);
+      if (mail) simulator.redeliver(mail);
       await (await simulator.take(line('a'))).run();
       await (await simulator.take(line('b'))).run();
       await first.step();
-      dieWithoutMessage(simulator, first);
+      crashWithoutRedelivery(simulator, first);
     },
   },
   {
@@ -92,7 +92,7 @@ export const phaseCases: readonly Case[] = [
       const preparing = await deliverUntil(simulator, isOfRun(simulator));
       await preparing.until(writes('OPEN#1#applying#b'));
       const run = runOf(preparing);
-      simulator.again({ queue: 'lines', message: { format: 1, run, round: 1, phase: 'applying', line: 'a', group: '7101' }, at: 0 });
+      simulator.redeliver({ queue: 'lines', message: { format: 1, run, round: 1, phase: 'applying', line: 'a', group: '7101' }, at: 0 });
       await deliverDue(simulator);
       await preparing.run();
     },
@@ -105,12 +105,12 @@ export const phaseCases: readonly Case[] = [
     async play(simulator) {
       await open(simulator, waiting);
       await deliverDue(simulator);
-      await simulator.bench.deployed('one', 'success');
+      await simulator.harness.deployed('one', 'success');
       const late = await deliverUntil(simulator, isOfRun(simulator));
       const [mail] = simulator.delivered.slice(-1);
       await late.until(writes('LINE#w'));
-      simulator.bench.clock.advance(pastClaim);
-      if (mail) simulator.again(mail);
+      simulator.harness.clock.advance(pastClaim);
+      if (mail) simulator.redeliver(mail);
       const worker = await deliverUntil(simulator, line('w'));
       await worker.until(posts('w'));
       await late.run();
@@ -127,12 +127,12 @@ export const phaseCases: readonly Case[] = [
       await open(simulator, chain);
       const preparing = await deliverUntil(simulator, isOfRun(simulator));
       await preparing.until(writes('META', '"phase":"applying"'));
-      simulator.bench.clock.advance(pastLease);
+      simulator.harness.clock.advance(pastLease);
       await close(simulator);
       await deliverDue(simulator);
       await preparing.run();
-      await simulator.rest();
-      const left = thingsAt(simulator.bench);
+      await simulator.runUntilIdle();
+      const left = thingsAt(simulator.harness);
       if (left.length > 0) throw new Error(`I8: the pull request is closed, and ${left.join()} is there`);
     },
   },
@@ -143,7 +143,7 @@ export const phaseCases: readonly Case[] = [
     guards: ['I2', 'I11'],
     async play(simulator) {
       await open(simulator, chain);
-      simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
+      simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
       await (await deliverUntil(simulator, line('b'))).run();
       const worker = await deliverUntil(simulator, isOfRun(simulator));
       await worker.until(writes('META', '"phase":"rolling-back"'));
@@ -161,7 +161,7 @@ export const phaseCases: readonly Case[] = [
         const worker = await deliverUntil(simulator, line(id));
         await worker.until(posts(id));
         const run = runOf(worker);
-        for (let times = 0; times < 2; times += 1) simulator.again({ queue: 'control', message: { format: 1, run, group: '7101' }, at: 0 });
+        for (let times = 0; times < 2; times += 1) simulator.redeliver({ queue: 'control', message: { format: 1, run, group: '7101' }, at: 0 });
         await deliverDue(simulator, control(run));
         await worker.run();
       }
@@ -174,7 +174,7 @@ export const phaseCases: readonly Case[] = [
     guards: ['I2'],
     async play(simulator) {
       await open(simulator, beside);
-      simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
+      simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
     },
   },
   {
@@ -187,9 +187,9 @@ export const phaseCases: readonly Case[] = [
       const first = await deliverUntil(simulator, line('w'));
       const [mail] = simulator.delivered.slice(-1);
       await first.until(deletesOpenWork('w'));
-      if (mail) simulator.again(mail);
+      if (mail) simulator.redeliver(mail);
       await deliverDue(simulator);
-      await simulator.bench.deployed('one', 'success');
+      await simulator.harness.deployed('one', 'success');
       const next = await deliverUntil(simulator, line('w'));
       await next.until(posts('w'));
       await first.run();
@@ -207,7 +207,7 @@ export const phaseCases: readonly Case[] = [
       await (await deliverUntil(simulator, line('w'))).run();
       const settling = await deliverUntil(simulator, isOfRun(simulator));
       await settling.until(writes('META', '"phase":"waiting"'));
-      await simulator.bench.deployed('one', 'success');
+      await simulator.harness.deployed('one', 'success');
       await (await deliverUntil(simulator, (mail) => mail.queue === 'control' && !isOfRun(simulator)(mail))).run();
       await settling.until(writes('META', '"round":2'));
       await settling.step('after');
@@ -220,9 +220,9 @@ export const phaseCases: readonly Case[] = [
     guards: ['I2'],
     async play(simulator) {
       await open(simulator, waiting);
-      simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'w', refused);
+      simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'w', refused);
       await deliverDue(simulator);
-      await simulator.bench.deployed('one', 'success');
+      await simulator.harness.deployed('one', 'success');
       await deliverDue(simulator);
     },
   },

@@ -1,8 +1,8 @@
 /** Delayed finalization must not break the receipt chain or overwrite newer state (P5). */
-import { repository } from '../../../support/ports/workbench.ts';
+import { repository } from '../../../support/harness/harness.ts';
 import { pullHook } from '../hooks.ts';
+import { newest } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
-import { newest } from '../story.ts';
 import { writes } from './calls.ts';
 import type { Case } from './case.ts';
 import { deliverDue, deliverUntil, isOfRun, line, open, pastLease } from './deliveries.ts';
@@ -17,21 +17,21 @@ function overtakenAt(id: string, name: string, source: string, at: Parameters<Aw
     source,
     guards: ['I6', 'I9'],
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       await open(simulator, [{ id: 'a', things: { a: '1' } }]);
       await (await deliverUntil(simulator, line('a'))).run();
       const late = await deliverUntil(simulator, isOfRun(simulator));
       await late.until(at);
-      bench.clock.advance(pastLease);
-      bench.pull(7, 'two', [{ id: 'a', things: { a: '2' } }]);
+      harness.clock.advance(pastLease);
+      harness.pull(7, 'two', [{ id: 'a', things: { a: '2' } }]);
       await simulator.hook(pullHook('synchronize', 7, 'two'));
       await deliverDue(simulator);
       await late.run();
-      await simulator.rest();
+      await simulator.runUntilIdle();
       const run = newest(simulator);
-      const top = JSON.parse(bench.bucket.bodies(latest).at(-1) ?? '{}') as { run?: string };
+      const top = JSON.parse(harness.bucket.bodies(latest).at(-1) ?? '{}') as { run?: string };
       if (top.run !== run?.id) throw new Error(`I6: run ${run?.id} has settled last, and the newest receipt is of ${top.run ?? 'nobody'}`);
-      const head = bench.memory.items().find(({ sk }) => sk === 'HEAD');
+      const head = harness.memory.items().find(({ sk }) => sk === 'HEAD');
       const last = (head?.['history'] as { sha: string }[] | undefined)?.at(-1)?.sha;
       if (last !== run?.commit) throw new Error(`I9: commit ${run?.commit} was applied last, and the head names ${String(last)}`);
     },

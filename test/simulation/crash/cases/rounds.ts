@@ -1,14 +1,14 @@
 /** Rounds and rollback of an approved run that goes stale partway (P2, P4, P7). */
 import type { Run } from '../../../../shared/model/run/run.ts';
-import { type Mail, receives } from '../../../support/ports/redelivery.ts';
-import { commitOf, planOf, planPath } from '../../../support/ports/workbench.ts';
-import { runsOf } from '../../property/stage.ts';
+import { commitOf, planOf, planPath } from '../../../support/harness/harness.ts';
+import { type ReceivedMessage, receives } from '../../../support/ports/redelivery.ts';
+import { runsOf } from '../../property/state.ts';
+import { approve, approveAll, newest, thingsAt } from '../scenario.ts';
+import { inProduction, pushed } from '../scenarios/approval.ts';
 import type { Simulator } from '../simulator.ts';
-import { inProduction, pushed } from '../stories/approval.ts';
-import { approve, approveAll, newest, thingsAt } from '../story.ts';
 import { writes } from './calls.ts';
 import type { Case } from './case.ts';
-import { control, deliverDue, deliverUntil, line, pastLease, untilAbout } from './deliveries.ts';
+import { control, deliverDue, deliverUntil, line, pastLease, runUntilCall } from './deliveries.ts';
 import { refused } from './refused.ts';
 
 /** Creates `a` and updates `b`. */
@@ -17,35 +17,35 @@ const next = [
   { id: 'b', things: { b: '3' } },
 ];
 
-async function asked(simulator: Simulator): Promise<Run> {
+async function awaitingApproval(simulator: Simulator): Promise<Run> {
   await inProduction(simulator, [{ id: 'b', things: { b: '1' } }]);
   await pushed(simulator, 'two', next);
-  await simulator.rest();
+  await simulator.runUntilIdle();
   return newest(simulator) as Run;
 }
 
 /** Approves the run, which creates `a` and finds `b` deleted. Stops before replanning. */
 async function stale(simulator: Simulator): Promise<Run> {
-  const run = await asked(simulator);
+  const run = await awaitingApproval(simulator);
   await simulator.click(approve);
   await (await deliverUntil(simulator, line('a'))).run();
-  simulator.bench.provider.remove('b');
+  simulator.harness.provider.remove('b');
   await (await deliverUntil(simulator, line('b'))).run();
   return run;
 }
 
-const now = (simulator: Simulator, { id }: Pick<Run, 'id'>): Run => runsOf(simulator.bench).find((run) => run.id === id) as Run;
+const now = (simulator: Simulator, { id }: Pick<Run, 'id'>): Run => runsOf(simulator.harness).find((run) => run.id === id) as Run;
 
 /** Replans and approves the second round. */
 async function secondRound(simulator: Simulator): Promise<Run> {
   const run = await stale(simulator);
-  await simulator.rest();
+  await simulator.runUntilIdle();
   await simulator.click(approve);
   return run;
 }
 
 const questionsOf = (simulator: Simulator, { id }: Run): number =>
-  simulator.bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === id).length;
+  simulator.harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === id).length;
 
 function mustEnd(simulator: Simulator, of: Pick<Run, 'id'>, outcome: Run['outcome'], invariant: string): void {
   const { phase, outcome: is } = now(simulator, of);
@@ -60,8 +60,9 @@ export const roundCases: readonly Case[] = [
     guards: ['I11'],
     async play(simulator) {
       const run = await stale(simulator);
-      await simulator.rest();
-      if (simulator.bench.states.open.size !== 1) throw new Error(`I11: ${simulator.bench.states.open.size} executions are waiting for one approval request`);
+      await simulator.runUntilIdle();
+      if (simulator.harness.states.open.size !== 1)
+        throw new Error(`I11: ${simulator.harness.states.open.size} executions are waiting for one approval request`);
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I11');
     },
@@ -73,7 +74,7 @@ export const roundCases: readonly Case[] = [
     guards: ['I12'],
     async play(simulator) {
       const run = await stale(simulator);
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I12');
       if (questionsOf(simulator, run) !== 2) throw new Error(`I12: ${questionsOf(simulator, run)} approval requests for one stale plan`);
@@ -86,13 +87,13 @@ export const roundCases: readonly Case[] = [
     guards: ['I11'],
     async play(simulator) {
       await pushed(simulator, 'one', next);
-      const asking = await untilAbout(simulator, ({ port, method, about }) => port === 'machine' && method === 'start' && about.includes('"ask"'));
+      const asking = await runUntilCall(simulator, ({ port, method, about }) => port === 'machine' && method === 'start' && about.includes('"ask"'));
       const run = newest(simulator) as Run;
-      simulator.bench.clock.advance(1000);
+      simulator.harness.clock.advance(1000);
       await pushed(simulator, 'two', next);
       await deliverDue(simulator, (mail) => !isFor(mail, run));
       await asking.run();
-      await simulator.rest();
+      await simulator.runUntilIdle();
       mustEnd(simulator, run, 'superseded', 'I11');
     },
   },
@@ -102,9 +103,9 @@ export const roundCases: readonly Case[] = [
     source: 'combined gated GT 5',
     guards: ['I11'],
     async play(simulator) {
-      const run = await asked(simulator);
-      simulator.bench.clock.set(Number(run.question?.expiresAt) + 1000);
-      await simulator.rest();
+      const run = await awaitingApproval(simulator);
+      simulator.harness.clock.set(Number(run.question?.expiresAt) + 1000);
+      await simulator.runUntilIdle();
       mustEnd(simulator, run, 'expired', 'I11');
     },
   },
@@ -115,15 +116,19 @@ export const roundCases: readonly Case[] = [
     guards: ['I11'],
     async play(simulator) {
       await pushed(simulator, 'one', next);
-      const fits = (mail: Mail): boolean => mail.queue === 'control' && 'step' in mail.message && mail.message.step === 'ask';
+      const fits = (mail: ReceivedMessage): boolean => mail.queue === 'control' && 'step' in mail.message && mail.message.step === 'ask';
       await (await deliverUntil(simulator, fits)).run();
       const [mail] = simulator.delivered.slice(-1);
-      if (mail) simulator.again({ ...mail, message: { ...mail.message, token: 'token of an entry before', entered: '2020-01-01T00:00:00.000Z#0' } } as Mail);
+      if (mail)
+        simulator.redeliver({
+          ...mail,
+          message: { ...mail.message, token: 'token of an entry before', entered: '2020-01-01T00:00:00.000Z#0' },
+        } as ReceivedMessage);
       await (await deliverUntil(simulator, fits)).run();
       await simulator.click(approve);
       await simulator.quiet();
       mustEnd(simulator, newest(simulator) as Run, 'complete', 'I11');
-      if (simulator.bench.states.open.size > 0) throw new Error('I11: the run has ended, but an execution is still waiting');
+      if (simulator.harness.states.open.size > 0) throw new Error('I11: the run has ended, but an execution is still waiting');
     },
   },
   {
@@ -133,10 +138,10 @@ export const roundCases: readonly Case[] = [
     guards: ['I2'],
     async play(simulator) {
       const run = await secondRound(simulator);
-      simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
-      await simulator.rest();
+      simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
+      await simulator.runUntilIdle();
       mustEnd(simulator, run, 'failed', 'I2');
-      if (thingsAt(simulator.bench).includes('a')) throw new Error('I2: the run failed and was rolled back, and a, which its first round made, is there');
+      if (thingsAt(simulator.harness).includes('a')) throw new Error('I2: the run failed and was rolled back, and a, which its first round made, is there');
     },
   },
   {
@@ -146,19 +151,19 @@ export const roundCases: readonly Case[] = [
     guards: ['I5'],
     async play(simulator) {
       const run = await stale(simulator);
-      await (await untilAbout(simulator, ({ port, about }) => port === 'machine' && about.includes('"replan"'))).run();
-      simulator.bench.clock.advance(1000);
+      await (await runUntilCall(simulator, ({ port, about }) => port === 'machine' && about.includes('"replan"'))).run();
+      simulator.harness.clock.advance(1000);
       // This run changes nothing, so it needs no approval and supersedes no run, but it reports the resources as managed.
-      const { bench } = simulator;
-      bench.code.commit(commitOf('three'), planPath, planOf([{ id: 'a', things: { a: '1' } }]));
-      const by = await bench.command({ commit: 'three', environment: 'production', scope: 'main', branch: 'main', options: { busy: 'wait' } });
+      const { harness } = simulator;
+      harness.code.commit(commitOf('three'), planPath, planOf([{ id: 'a', things: { a: '1' } }]));
+      const by = await harness.command({ commit: 'three', environment: 'production', scope: 'main', branch: 'main', options: { busy: 'wait' } });
       await deliverDue(simulator, (mail) => !isFor(mail, run));
       mustEnd(simulator, { id: by }, 'complete', 'I11');
-      await simulator.rest();
-      simulator.bench.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
+      await simulator.runUntilIdle();
+      simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
       await approveAll(simulator);
       mustEnd(simulator, run, 'failed', 'I2');
-      if (!thingsAt(simulator.bench).includes('a')) throw new Error('I5: a rollback has taken away what another run had reported as managed');
+      if (!thingsAt(simulator.harness).includes('a')) throw new Error('I5: a rollback has taken away what another run had reported as managed');
     },
   },
   {
@@ -171,9 +176,9 @@ export const roundCases: readonly Case[] = [
       for (const id of ['a', 'b']) await (await deliverUntil(simulator, line(id))).run();
       const isAlive = control(run.id);
       for (let times = 0; times < receives.control; times += 1) (await simulator.take(isAlive)).die();
-      await simulator.rest();
+      await simulator.runUntilIdle();
       mustEnd(simulator, run, 'failed', 'I2');
-      if (thingsAt(simulator.bench).includes('a')) throw new Error('I2: the run died and failed, and a, which its first round made, is there');
+      if (thingsAt(simulator.harness).includes('a')) throw new Error('I2: the run died and failed, and a, which its first round made, is there');
     },
   },
   {
@@ -186,7 +191,7 @@ export const roundCases: readonly Case[] = [
       const told = await deliverUntil(simulator, ({ message }) => 'step' in message && message.step === 'replan');
       await told.until(writes('META', '"replan"'));
       await told.step('after');
-      await simulator.rest();
+      await simulator.runUntilIdle();
       await approveAll(simulator);
       mustEnd(simulator, run, 'complete', 'I12');
       if (now(simulator, run).round !== 2) throw new Error(`I12: round ${now(simulator, run).round} after one stop`);
@@ -199,24 +204,24 @@ export const roundCases: readonly Case[] = [
     source: 'combined gated GT 10',
     guards: ['I12'],
     async play(simulator) {
-      const run = await asked(simulator);
+      const run = await awaitingApproval(simulator);
       await simulator.click(approve);
-      const guarding = await untilAbout(simulator, writes('META', '"honoured"'));
+      const guarding = await runUntilCall(simulator, writes('META', '"honoured"'));
       await guarding.run();
-      simulator.bench.clock.advance(pastLease);
+      simulator.harness.clock.advance(pastLease);
       // Changes the ledger without conflicting with the approved effects.
       await pushed(simulator, 'three', [
         { id: 'b', things: { b: '1' } },
         { id: 'c', things: { c: '1' } },
       ]);
-      const others = (mail: Mail): boolean => !isFor(mail, run);
+      const others = (mail: ReceivedMessage): boolean => !isFor(mail, run);
       await deliverDue(simulator, others);
       await simulator.click(approve);
       await deliverDue(simulator, others);
       mustEnd(simulator, newest(simulator) as Run, 'complete', 'I11');
-      await simulator.rest();
+      await simulator.runUntilIdle();
     },
   },
 ];
 
-const isFor = ({ message }: Mail, { id }: Run): boolean => 'run' in message && message.run === id;
+const isFor = ({ message }: ReceivedMessage, { id }: Run): boolean => 'run' in message && message.run === id;

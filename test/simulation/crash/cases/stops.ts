@@ -1,7 +1,7 @@
 /** How failures, dead letters and failed dependencies stop a run (P1). */
-import { type Mail, receives } from '../../../support/ports/redelivery.ts';
+import { type ReceivedMessage, receives } from '../../../support/ports/redelivery.ts';
+import { thingsAt } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
-import { thingsAt } from '../story.ts';
 import { posts, writes } from './calls.ts';
 import type { Case } from './case.ts';
 import { close, control, deliverDue, deliverUntil, isOfRun, line, open } from './deliveries.ts';
@@ -32,9 +32,9 @@ export const stopCases: readonly Case[] = [
       await open(simulator, chain);
       await (await deliverUntil(simulator, line('b'))).run();
       await deliverUntil(simulator, isOfRun(simulator)).then((worker) => worker.die());
-      await dieToTheEnd(simulator);
-      await simulator.rest();
-      const left = thingsAt(simulator.bench);
+      await crashUntilDeadLettered(simulator);
+      await simulator.runUntilIdle();
+      const left = thingsAt(simulator.harness);
       if (left.length > 0) throw new Error(`I2: the run died and failed, and ${left.join()} is still there`);
     },
   },
@@ -48,7 +48,7 @@ export const stopCases: readonly Case[] = [
       refuse(simulator, 'POST', 'a');
       const worker = await deliverUntil(simulator, line('a'));
       await worker.until(writes('META', '"stopping"'));
-      simulator.bench.clock.advance(2 * 60_000);
+      simulator.harness.clock.advance(2 * 60_000);
       await (await simulator.schedule()).run();
       await deliverDue(simulator);
       if (simulator.sent.some(({ name }) => name === 'b')) throw new Error('I2: b, which needs a, was made, and a was refused');
@@ -61,15 +61,15 @@ export const stopCases: readonly Case[] = [
     source: 'combined exec ET 2b, ET 2c, findings 12',
     guards: ['I8'],
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       await open(simulator, chain);
-      await simulator.rest();
+      await simulator.runUntilIdle();
       // A nested resource can be deleted only while its parent exists.
       refuse(simulator, 'DELETE', 'b');
-      bench.provider.faults.fail(({ method, name }) => method === 'DELETE' && name === 'b' && !bench.provider.find('a'), refused, Number.POSITIVE_INFINITY);
+      harness.provider.faults.fail(({ method, name }) => method === 'DELETE' && name === 'b' && !harness.provider.find('a'), refused, Number.POSITIVE_INFINITY);
       await close(simulator);
-      await simulator.rest();
-      const left = thingsAt(bench);
+      await simulator.runUntilIdle();
+      const left = thingsAt(harness);
       if (left.length > 0) throw new Error(`I8: ${left.join()} can never be deleted, because its parent was deleted first`);
     },
   },
@@ -83,7 +83,7 @@ export const stopCases: readonly Case[] = [
       const worker = await deliverUntil(simulator, line('a'));
       const [mail] = simulator.delivered.slice(-1);
       await worker.until(posts('a'));
-      if (mail) simulator.again({ ...mail, received: 0, dead: true } as Mail);
+      if (mail) simulator.redeliver({ ...mail, received: 0, dead: true } as ReceivedMessage);
       await deliverDue(simulator);
       if (lineOf(simulator, 'a')?.['result'] !== undefined) throw new Error('I11: a dead letter failed a running line');
       await worker.run();
@@ -112,23 +112,23 @@ export const stopCases: readonly Case[] = [
       await open(simulator, [...chain, { id: 'c', depends_on: ['b'], things: { c: '1' } }]);
       refuse(simulator, 'POST', 'c');
       refuse(simulator, 'DELETE', 'b');
-      await simulator.rest();
-      const left = thingsAt(simulator.bench);
+      await simulator.runUntilIdle();
+      const left = thingsAt(simulator.harness);
       if (left.join() !== 'a,b') throw new Error(`I2: b could not be taken back, and what is left is ${left.join()}`);
       await close(simulator);
-      await simulator.rest();
-      if (thingsAt(simulator.bench).length > 0) throw new Error(`I8: after the destroy ${thingsAt(simulator.bench).join()} is there`);
+      await simulator.runUntilIdle();
+      if (thingsAt(simulator.harness).length > 0) throw new Error(`I8: after the destroy ${thingsAt(simulator.harness).join()} is there`);
     },
   },
 ];
 
-function refuse({ bench }: Simulator, method: 'POST' | 'DELETE', thing: string): void {
-  bench.provider.faults.fail((call) => call.method === method && call.name === thing, refused);
+function refuse({ harness }: Simulator, method: 'POST' | 'DELETE', thing: string): void {
+  harness.provider.faults.fail((call) => call.method === method && call.name === thing, refused);
 }
 
-const lineOf = ({ bench }: Simulator, id: string) => bench.memory.items().find(({ sk }) => sk === `LINE#${id}`);
+const lineOf = ({ harness }: Simulator, id: string) => harness.memory.items().find(({ sk }) => sk === `LINE#${id}`);
 
-async function dieToTheEnd(simulator: Simulator): Promise<void> {
+async function crashUntilDeadLettered(simulator: Simulator): Promise<void> {
   const isAlive = control();
   for (;;) {
     const worker = await simulator.take((mail) => isAlive(mail) || mail.dead === true);

@@ -1,7 +1,7 @@
 /** Waking runs that wait for a lease or an event (P3, P5). */
 import { pullHook } from '../hooks.ts';
+import { newest } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
-import { newest } from '../story.ts';
 import { posts, writes } from './calls.ts';
 import type { Case } from './case.ts';
 import { deliverDue, deliverUntil, isOfRun, line, open } from './deliveries.ts';
@@ -15,8 +15,8 @@ const afterDeployment = [
 
 /** Pauses the second commit's run just before it registers as waiting for the lease. */
 async function aboutToWait(simulator: Simulator) {
-  simulator.bench.clock.advance(1_000);
-  simulator.bench.pull(7, 'two', two);
+  simulator.harness.clock.advance(1_000);
+  simulator.harness.pull(7, 'two', two);
   await simulator.hook(pullHook('synchronize', 7, 'two'));
   const waiter = await deliverUntil(simulator, isOfRun(simulator));
   await waiter.until(writes('LEASE', '"waiters"'));
@@ -24,12 +24,12 @@ async function aboutToWait(simulator: Simulator) {
 }
 
 /** A run that can proceed must be woken at once, not by a timer (I11). */
-function judgeWoken(simulator: Simulator): void {
+function assertWoken(simulator: Simulator): void {
   const run = newest(simulator);
-  const next = simulator.bench.queues.nextAt();
+  const next = simulator.harness.queues.nextAt();
   if (run?.phase !== 'done')
     throw new Error(
-      `I11: the lease is free, and run ${run?.id} waits for it in ${run?.phase}, ${next === undefined ? 'for ever' : `for ${(next - simulator.bench.clock.now()) / 1000} s still`}`,
+      `I11: the lease is free, and run ${run?.id} waits for it in ${run?.phase}, ${next === undefined ? 'for ever' : `for ${(next - simulator.harness.clock.now()) / 1000} s still`}`,
     );
 }
 
@@ -48,7 +48,7 @@ export const waitingCases: readonly Case[] = [
       await deliverDue(simulator);
       await waiter.run();
       await deliverDue(simulator);
-      judgeWoken(simulator);
+      assertWoken(simulator);
     },
   },
   {
@@ -67,7 +67,7 @@ export const waitingCases: readonly Case[] = [
       await waiter.run();
       await settling.run();
       await deliverDue(simulator);
-      judgeWoken(simulator);
+      assertWoken(simulator);
     },
   },
   {
@@ -80,7 +80,7 @@ export const waitingCases: readonly Case[] = [
       await (await deliverUntil(simulator, line('w'))).run();
       const settling = await deliverUntil(simulator, isOfRun(simulator));
       await settling.until(writes('META', '"phase":"waiting"'));
-      await simulator.bench.deployed('one', 'success');
+      await simulator.harness.deployed('one', 'success');
       await (await deliverUntil(simulator, (mail) => mail.queue === 'control' && !isOfRun(simulator)(mail))).run();
       await settling.run();
       // No sweep: its poll would hide a lost event.
@@ -97,7 +97,7 @@ export const waitingCases: readonly Case[] = [
     async play(simulator) {
       await open(simulator, afterDeployment);
       await deliverDue(simulator);
-      await simulator.bench.deployed('one', 'success');
+      await simulator.harness.deployed('one', 'success');
       const intake = await simulator.take();
       await intake.until(writes('HEAD', '"notes"'));
       await intake.step('after');

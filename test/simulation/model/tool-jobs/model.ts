@@ -6,10 +6,10 @@
  * Process: write hello, wait for input, run the tool, write the result.
  */
 import type { Model, Move } from './check.ts';
-import { begins, type Faults, type Job, type Process, plain, type Rec, type RunState, type State, type Told, type Worker } from './state.ts';
+import { type Faults, initialState, type Job, type JobOutcome, type JobRecord, type Process, plain, type RunState, type State, type Worker } from './state.ts';
 
 /** Each flag disables one protocol rule. */
-export interface Without {
+export interface DisabledRules {
   /** The record is written before the job starts. */
   readonly recordFirst?: true;
   /** The record's write is fenced. */
@@ -37,8 +37,8 @@ const isOver = (process: Process | undefined): boolean => process?.at === 'gone'
 const mayWork = ({ jobs }: State, { at, job }: Process): boolean => at === 'working' || (at === 'waiting' && jobs[job]?.input === 'work');
 
 /** @param second whether run B also applies the stack or only fences the lease. */
-export function toolJobs(faults: Faults, without: Without = {}, second: 'applies' | 'seals' = 'applies'): Model<State> {
-  return { begins: begins(faults), moves: (state) => [...time(state), ...runner(state), ...functions(state)], plain, broken, isOver: hasEnded };
+export function toolJobs(faults: Faults, without: DisabledRules = {}, second: 'applies' | 'seals' = 'applies'): Model<State> {
+  return { begins: initialState(faults), moves: (state) => [...time(state), ...runner(state), ...functions(state)], plain, broken, isOver: hasEnded };
 
   /** Lease expiry. */
   function time(state: State): Move<State>[] {
@@ -140,7 +140,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
     /** The ledger write condition: same version, and no newer fence. */
     const unmoved = !worker.stale && (line.fence <= worker.fence || without.fencedRecord === true);
     /** Writes the record, which makes other workers' reads stale. */
-    const withRec = (rec: Rec | undefined): Partial<State> => ({
+    const withRec = (rec: JobRecord | undefined): Partial<State> => ({
       line: { fence: line.fence, ...(rec ? { rec } : {}) },
       runs: state.runs.map((one) => ({ ...one, workers: one.workers.map((each) => ({ ...each, stale: true as const })) })),
     });
@@ -262,12 +262,12 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
         break;
       }
       case 'note': {
-        const told = worker.told as Told;
-        const rec = line.rec as Rec | undefined;
+        const told = worker.told as JobOutcome;
+        const rec = line.rec as JobRecord | undefined;
         if (!unmoved || rec === undefined) go('may not write down what became of it', { at: ending });
         else {
           const kept = without.keptRecord && rec.run === id ? undefined : { ...rec, told };
-          const breaks = judgeTold(state, rec, told);
+          const breaks = checkRecordedOutcome(state, rec, told);
           go(
             `writes down what became of it: ${told}`,
             { at: worker.control || rec.run !== id ? 'mark' : 'finish' },
@@ -300,7 +300,7 @@ export function toolJobs(faults: Faults, without: Without = {}, second: 'applies
 }
 
 /** A recorded outcome must be true and must include any available result. */
-function judgeTold(state: State, { job: at }: Rec, told: Told): string | undefined {
+function checkRecordedOutcome(state: State, { job: at }: JobRecord, told: JobOutcome): string | undefined {
   const job = state.jobs[at] as Job;
   const alive = state.processes.some((one) => one.job === at && (mayWork(state, one) || (one.at === 'started' && job.hello === undefined)));
   if (told === 'not begun' && job.began > 0) return 'P9: a result that wrote is recorded, or its line says that nobody knows';

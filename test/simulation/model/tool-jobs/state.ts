@@ -1,7 +1,7 @@
 /** The model's state: one scope, one stack and two runs. */
 
 /** `unknown`: the job received its input but left no result. */
-export type Told = 'done' | 'broken off' | 'not begun' | 'unknown';
+export type JobOutcome = 'done' | 'broken off' | 'not begun' | 'unknown';
 
 export interface Job {
   /** The run that chose the token. Read only by invariants. */
@@ -23,12 +23,12 @@ export interface Process {
 }
 
 /** The record in the ledger line. */
-export interface Rec {
+export interface JobRecord {
   readonly job: number;
   readonly run: number;
   /** The process that the runner returned. */
   readonly process?: number;
-  readonly told?: Told;
+  readonly told?: JobOutcome;
 }
 
 /** A running function: its position in the code and the values it has read. */
@@ -41,7 +41,7 @@ export interface Worker {
   readonly stale?: true;
   readonly job?: number;
   readonly process?: number;
-  readonly told?: Told;
+  readonly told?: JobOutcome;
 }
 
 export interface RunState {
@@ -52,7 +52,7 @@ export interface RunState {
 
 export interface State {
   readonly lease: { readonly fence: number; readonly holder: number; readonly live: boolean; readonly sealed: number };
-  readonly line: { readonly fence: number; readonly rec?: Rec };
+  readonly line: { readonly fence: number; readonly rec?: JobRecord };
   readonly jobs: readonly Job[];
   readonly processes: readonly Process[];
   readonly runs: readonly RunState[];
@@ -77,7 +77,7 @@ export interface Faults {
   readonly deadlines: number;
 }
 
-export const begins = (left: Faults): State => ({
+export const initialState = (left: Faults): State => ({
   lease: { fence: 0, holder: -1, live: false, sealed: 0 },
   line: { fence: 0 },
   jobs: [],

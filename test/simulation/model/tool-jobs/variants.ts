@@ -1,16 +1,16 @@
-import type { Without } from './model.ts';
+import type { DisabledRules } from './model.ts';
 import { faultsOf } from './settings.ts';
 import type { Faults } from './state.ts';
 
 /** The protocol with one rule disabled, and the invariant that must then fail. */
 export interface Variant {
   readonly name: string;
-  readonly without: keyof Without;
+  readonly without: keyof DisabledRules;
   readonly faults: Faults;
   readonly breaks: RegExp;
 }
 
-const variant = (name: string, without: keyof Without, breaks: RegExp, faults: Partial<Faults> = {}): Variant => ({
+const variant = (name: string, without: keyof DisabledRules, breaks: RegExp, faults: Partial<Faults> = {}): Variant => ({
   name,
   without,
   faults: faultsOf(faults),

@@ -1,6 +1,6 @@
 import type { MemoryObjects } from '../../../support/ports/memory-objects.ts';
 import { secrets } from '../plan.ts';
-import type { Seen } from '../stage.ts';
+import type { Observations } from '../state.ts';
 
 /** The encodings in which a value could leak. */
 export const spellings = (value: string): string[] => [
@@ -17,7 +17,7 @@ const spelled = [...new Set(planted.flatMap(spellings))];
 const wanted = spelled.filter((one) => !spelled.some((other) => other !== one && one.includes(other)));
 
 /** The position of any of the values in the text, or -1. */
-export const placeOf = (text: string, values: readonly string[] = wanted): number => Math.max(...values.map((secret) => text.indexOf(secret)));
+export const indexOfSecret = (text: string, values: readonly string[] = wanted): number => Math.max(...values.map((secret) => text.indexOf(secret)));
 const asText = (value: unknown): string => JSON.stringify(value, (_key, field: unknown) => (field instanceof Set ? [...field] : field)) ?? '';
 
 /** Caches records that were already searched, since they never change. */
@@ -25,19 +25,19 @@ const clean = new WeakSet<object>();
 const cleanBodies = new WeakMap<object, Set<string>>();
 
 /** I1: no secret appears in any version of an item, object, message, log line, comment or check. */
-export function secretSeen({ bench }: Seen): string[] {
+export function leakedSecrets({ harness }: Observations): string[] {
   return [
-    ...inRecords('item', bench.memory.writes),
-    ...inBodies(bench.bucket),
-    ...inRecords('message', bench.queues.sent),
-    ...inRecords('log', bench.logged),
-    ...[...bench.code.comments.values()].flatMap((body) => inText(`comment ${body}`)),
-    ...[...bench.code.checks.values()].flatMap((check) => inText(`check ${asText(check)}`)),
+    ...inRecords('item', harness.memory.writes),
+    ...inBodies(harness.bucket),
+    ...inRecords('message', harness.queues.sent),
+    ...inRecords('log', harness.logged),
+    ...[...harness.code.comments.values()].flatMap((body) => inText(`comment ${body}`)),
+    ...[...harness.code.checks.values()].flatMap((check) => inText(`check ${asText(check)}`)),
   ];
 }
 
 function inText(text: string): string[] {
-  const at = placeOf(text);
+  const at = indexOfSecret(text);
   return at < 0 ? [] : [`I1: a secret is in ${text.slice(0, 80)} … ${text.slice(Math.max(0, at - 120), at + 60)}`];
 }
 

@@ -1,10 +1,10 @@
 import type { LineState, PlanDocument } from '../../../../shared/model/approval/plan-document.ts';
-import { scopeOfRun } from '../house.ts';
-import type { Seen } from '../stage.ts';
+import { scopeOfRun } from '../observed-harness.ts';
+import type { Observations } from '../state.ts';
 import { lastRunOf, setTo } from './table-writes.ts';
 
 /** I12: at the first write under an approval, no other run has changed the ledger since planning. */
-export function appliedOverOtherState(stage: Seen): string[] {
+export function appliedOverOtherState(stage: Observations): string[] {
   const first = new Map(
     stage.sent
       .filter(({ run }) => run.honoured)
@@ -12,7 +12,7 @@ export function appliedOverOtherState(stage: Seen): string[] {
       .reverse(),
   );
   return [...first.values()].flatMap(({ run, after }) => {
-    const body = stage.bench.bucket.bodies(`plans/${run.honoured?.digest}.json`).at(-1);
+    const body = stage.harness.bucket.bodies(`plans/${run.honoured?.digest}.json`).at(-1);
     if (body === undefined) return [];
     const planned = new Map((JSON.parse(body) as PlanDocument).state.map(({ line, version }: LineState) => [line, version]));
     const others = linesAt(stage, `SCOPE#${scopeOfRun(run)}`, after).filter((line) => line.run !== run.id && line.holds);
@@ -29,9 +29,9 @@ interface LineThen {
 }
 
 /** A scope's ledger lines after `count` table writes. */
-function linesAt({ bench }: Seen, scope: string, count: number): LineThen[] {
+function linesAt({ harness }: Observations, scope: string, count: number): LineThen[] {
   const lines = new Map<string, LineThen>();
-  for (const write of bench.memory.writes.slice(0, count)) {
+  for (const write of harness.memory.writes.slice(0, count)) {
     const { pk, sk } = write.key;
     if (!write.applied || pk !== scope || !sk.startsWith('LEDGER#')) continue;
     if ('delete' in write.change) lines.delete(sk);

@@ -1,32 +1,32 @@
-import { thingById } from '../house.ts';
+import { thingById } from '../observed-harness.ts';
 import type { Report } from '../report.ts';
 import { reportsOf } from '../report.ts';
-import { runsOf, type Seen } from '../stage.ts';
+import { type Observations, runsOf } from '../state.ts';
 
 /** I2: a successful rollback deletes what the run created, unless it was moved, and reports every update that remains. */
-export function leftByFailures(stage: Seen): string[] {
+export function leftByFailures(stage: Observations): string[] {
   return rolledBack(stage).flatMap(({ id, report }) => {
     const writes = stage.sent.filter((one) => one.run.id === id && one.done);
     const made = writes.flatMap((one) => (one.method === 'POST' ? (one.id ?? []) : []));
-    const left = made.filter((one) => thingById(stage.bench, one) && !stage.moved.has(one));
-    const updated = writes.filter((one) => one.method === 'PATCH' && !made.includes(one.id ?? '') && thingById(stage.bench, one.id));
+    const left = made.filter((one) => thingById(stage.harness, one) && !stage.moved.has(one));
+    const updated = writes.filter((one) => one.method === 'PATCH' && !made.includes(one.id ?? '') && thingById(stage.harness, one.id));
     const isRestored = (thing: string | undefined): boolean => {
       const own = updated.filter((one) => one.id === thing);
       return own.at(-1)?.run.phase === 'rolling-back' && own.at(-1)?.value === own[0]?.from;
     };
     const unnamed = updated.filter((one) => !isRestored(one.id) && !report.notUndone.some((label) => label.startsWith(`thing ${one.name}`)));
     return [
-      ...left.map((one) => `I2: run ${id} failed and was rolled back, and ${one} (${thingById(stage.bench, one)?.name}) that it made is still there`),
+      ...left.map((one) => `I2: run ${id} failed and was rolled back, and ${one} (${thingById(stage.harness, one)?.name}) that it made is still there`),
       ...unnamed.map((one) => `I2: run ${id} failed and does not name its update of ${one.name}`),
     ];
   });
 }
 
 /** Failed runs that must have left nothing, with their reports. */
-export function rolledBack({ bench }: Pick<Seen, 'bench'>): { readonly id: string; readonly report: Report }[] {
-  const failed = runsOf(bench).filter((run) => run.phase === 'done' && run.outcome === 'failed' && run.kind === 'apply' && !run.gated);
+export function rolledBack({ harness }: Pick<Observations, 'harness'>): { readonly id: string; readonly report: Report }[] {
+  const failed = runsOf(harness).filter((run) => run.phase === 'done' && run.outcome === 'failed' && run.kind === 'apply' && !run.gated);
   return failed.flatMap(({ id, stopping }) => {
-    const report = reportsOf(bench, id).at(-1);
+    const report = reportsOf(harness, id).at(-1);
     return !report || stopping?.cause === 'died' || isUndoneInPart(report) || !hasFailedLine(report) ? [] : [{ id, report }];
   });
 }

@@ -1,11 +1,11 @@
-import type { Sent } from '../house.ts';
-import type { Seen } from '../stage.ts';
+import type { Sent } from '../observed-harness.ts';
+import type { Observations } from '../state.ts';
 
 /**
  * I5: Lockkeeper deletes only what it created, and changes only what the scope manages or a user let it adopt or reconcile. A resource created
  * by hand during our interrupted create is indistinguishable from ours (P4).
  */
-export function touchedOfOthers({ sent, ours, ambiguous }: Seen): string[] {
+export function foreignWrites({ sent, ours, ambiguous }: Observations): string[] {
   const isOthers = ({ id }: Sent) => id !== undefined && !ours.has(id) && !ambiguous.has(id);
   const deleted = (one: Sent) => one.method === 'DELETE' && isOthers(one);
   const unmanaged = (one: Sent) => one.method === 'PATCH' && one.entry === undefined;

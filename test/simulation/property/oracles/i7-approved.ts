@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { PlanDocument } from '../../../../shared/model/approval/plan-document.ts';
 import { fingerprint } from '../../../../shared/secrets/fingerprint.ts';
-import type { Sent } from '../house.ts';
-import { runsOf, type Seen } from '../stage.ts';
+import type { Sent } from '../observed-harness.ts';
+import { type Observations, runsOf } from '../state.ts';
 
 /** I7: every write in a protected environment matches an effect in the approved plan, or removes what the same run created. */
-export function writtenUnapproved(stage: Seen): string[] {
+export function writtenUnapproved(stage: Observations): string[] {
   return stage.sent.flatMap((one) => {
     if (one.run.environment !== 'production') return [];
     const undoes = one.run.phase === 'rolling-back' && one.method === 'PATCH';
@@ -15,20 +15,20 @@ export function writtenUnapproved(stage: Seen): string[] {
 }
 
 /** A run may also roll back what it inherited through an intent from a run that lost its lease (P4). */
-function notItsOwn({ sent, bench }: Seen, one: Sent): string | undefined {
+function notItsOwn({ sent, harness }: Observations, one: Sent): string | undefined {
   const maker = sent.find((other) => other.method === 'POST' && other.done && other.id === one.id)?.run.id;
   if (maker === one.run.id) return undefined;
-  const fencedOut = maker !== undefined && runsOf(bench).some((run) => run.id === maker && run.outcome === 'fenced-out');
+  const fencedOut = maker !== undefined && runsOf(harness).some((run) => run.id === maker && run.outcome === 'fenced-out');
   return fencedOut && one.entry?.run === one.run.id ? undefined : `run ${maker} made that`;
 }
 
 /** A rollback may write only a value that the resource had before Lockkeeper changed it. */
-function notGivenBack({ sent }: Seen, one: Sent): string | undefined {
+function notGivenBack({ sent }: Observations, one: Sent): string | undefined {
   const before = sent.slice(0, sent.indexOf(one)).some((other) => other.method === 'PATCH' && other.id === one.id && other.from === one.value);
   return before ? undefined : 'it never held that';
 }
 
-function notApproved(stage: Seen, one: Sent): string | undefined {
+function notApproved(stage: Observations, one: Sent): string | undefined {
   const { honoured } = one.run;
   if (!honoured) return 'no decision was honoured';
   const answers = stage.answers.filter(
@@ -36,7 +36,7 @@ function notApproved(stage: Seen, one: Sent): string | undefined {
   );
   if (!answers.some((answer) => answer.verdict === 'approve')) return 'nobody approved';
   if (answers.some((answer) => answer.verdict === 'reject' && answer.inTime)) return 'somebody rejected it in time';
-  const body = stage.bench.bucket.bodies(`plans/${honoured.digest}.json`).at(-1);
+  const body = stage.harness.bucket.bodies(`plans/${honoured.digest}.json`).at(-1);
   if (body === undefined || createHash('sha256').update(body).digest('hex') !== honoured.digest) return 'the document is not what was approved';
   const document = JSON.parse(body) as PlanDocument;
   const effects = document.lines.filter(({ id }) => id === one.line).flatMap((line) => line.effects);
@@ -46,6 +46,6 @@ function notApproved(stage: Seen, one: Sent): string | undefined {
   if (!effect) return 'no such effect was approved';
   const known = effect.paths.find((path) => path.path === 'value');
   if (known?.waitsFor !== undefined || one.value === undefined || effect.after === undefined) return undefined;
-  const sent = fingerprint(stage.bench.world().keys.fingerprint, createHash('sha256').update(one.value).digest('hex'));
+  const sent = fingerprint(stage.harness.world().keys.fingerprint, createHash('sha256').update(one.value).digest('hex'));
   return JSON.stringify(sent) === JSON.stringify(effect.after) ? undefined : 'another value was approved';
 }

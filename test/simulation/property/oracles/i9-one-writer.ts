@@ -1,8 +1,8 @@
-import type { Seen } from '../stage.ts';
+import type { Observations } from '../state.ts';
 import { lastRunOf, setTo, type Write } from './table-writes.ts';
 
 /** I9: provider writes need a live lease, and ledger writes must come from its holder, even if it has expired. Fences never decrease. */
-export function writtenWithoutLease(stage: Seen): string[] {
+export function writtenWithoutLease(stage: Observations): string[] {
   const atProviders = stage.sent.flatMap(({ run, method, name, lease, at }) => {
     const holds = lease?.['holder'] === run.id && lease['released'] !== true && (lease['expiresAt'] as number) >= at;
     return holds
@@ -21,11 +21,11 @@ function isEndNoted(write: Write, fence: number | undefined): boolean {
   return job?.ended !== undefined && job.run === lastRunOf(write) && setTo(write, 'fence') === fence;
 }
 
-function inLedgers({ bench }: Seen): string[] {
+function inLedgers({ harness }: Observations): string[] {
   const leases = new Map<string, { holder: string; fence: number }>();
   const fences = new Map<string, number>();
   const wrong: string[] = [];
-  for (const write of bench.memory.writes.filter(({ applied }) => applied)) {
+  for (const write of harness.memory.writes.filter(({ applied }) => applied)) {
     const { pk, sk } = write.key;
     if (sk === 'LEASE' && pk.startsWith('SCOPE#')) {
       const before = leases.get(pk);

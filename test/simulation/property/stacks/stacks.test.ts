@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { tellStack } from './story.ts';
+import { runStackScenario } from './scenario.ts';
 
 const stories = Math.ceil(Number(process.env['LOCKKEEPER_PROPERTY_RUNS'] ?? 1000) / 40);
 
@@ -8,7 +8,7 @@ test('under random faults, tools never overlap, every outcome is reported, and t
 }, async () => {
   const broken: unknown[] = [];
   for (let seed = 1; seed <= stories; seed += 1) {
-    const told = await tellStack(seed);
+    const told = await runStackScenario(seed);
     if (told.broken.length > 0) broken.push({ seed, broken: told.broken, said: told.said });
   }
   expect(broken.slice(0, 2)).toEqual([]);

@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type Project, projectIn, setConfig } from './program.ts';
 import { blinded, disclosed, inClear, type Property, unknown } from './property.ts';
+import { createReporter, type Form, type Reporter } from './reporter.ts';
 import { planOf, type SavedPlan, unmet, violation } from './saved.ts';
 import { type Backend, openBackend, type Properties, type Recorded, type StackState } from './stack.ts';
 import { linked, nameOf, rootUrn, type Step, stepsTo, urnOf } from './steps.ts';
-import { type Form, openTeller, type Teller } from './told.ts';
 
 /** One call of the program. */
 export interface FakeCall {
@@ -21,7 +21,7 @@ export interface FakeCall {
 }
 
 /** Ends the call with a message on standard error. */
-class Complaint extends Error {
+class CliError extends Error {
   readonly exit: number;
 
   constructor(message: string, exit = 255) {
@@ -41,10 +41,10 @@ export async function fakePulumi(call: FakeCall): Promise<number> {
   const url = call.environment['PULUMI_BACKEND_URL'];
   try {
     if (url === undefined && call.args[0] === 'version') return said(call.stdout, 'v3.259.0\n');
-    if (url === undefined) throw new Complaint('PULUMI_ACCESS_TOKEN must be set for login during non-interactive CLI sessions');
+    if (url === undefined) throw new CliError('PULUMI_ACCESS_TOKEN must be set for login during non-interactive CLI sessions');
     return await command(call, openBackend(fileURLToPath(url)));
   } catch (thrown) {
-    if (!(thrown instanceof Complaint)) throw thrown;
+    if (!(thrown instanceof CliError)) throw thrown;
     call.stderr(`error: ${thrown.message}\n`);
     return thrown.exit;
   }
@@ -56,7 +56,7 @@ async function command(call: FakeCall, backend: Backend): Promise<number> {
   const { mischief } = backend;
   const played = mischief.plays?.[name === 'stack' || (name === 'destroy' && args.includes('--preview-only')) ? `${name} ${second.replace(/^--/, '')}` : name];
   const flag = args.find((one) => mischief.unknownFlags?.includes(one));
-  if (flag !== undefined) throw new Complaint(`unknown flag: ${flag}`);
+  if (flag !== undefined) throw new CliError(`unknown flag: ${flag}`);
   if (played !== undefined) {
     if (played.stdout !== undefined) stdout(played.stdout);
     for (let left = played.bytes ?? 0; left > 0; left -= 65_536) stdout('x'.repeat(Math.min(left, 65_536)));
@@ -72,19 +72,19 @@ async function command(call: FakeCall, backend: Backend): Promise<number> {
   if (name === 'install') return said(stdout, 'Finished installing dependencies\n');
   const stack = flagValue(args, '--stack') ?? '';
   const state = backend.read(stack);
-  if (state === undefined) throw new Complaint(`no stack named '${stack}' found`, 6);
+  if (state === undefined) throw new CliError(`no stack named '${stack}' found`, 6);
   if ((mischief.passphrase ?? '') !== (call.environment['PULUMI_CONFIG_PASSPHRASE'] ?? ''))
-    throw new Complaint('getting stack configuration: get stack secrets manager: incorrect passphrase', 1);
+    throw new CliError('getting stack configuration: get stack secrets manager: incorrect passphrase', 1);
   if (name === 'stack') return said(stdout, `${JSON.stringify(second === 'export' ? exported(state, args) : outputs(state, args), null, 4)}\n`);
   const project = projectIn(call.folder, stack);
-  if (project === undefined) throw new Complaint('no Pulumi.yaml project file found');
+  if (project === undefined) throw new CliError('no Pulumi.yaml project file found');
   if (name === 'config') return configured(call, project, stack);
   const run: Run = { call, backend, project, stack, state };
   if (name === 'refresh') return refreshed(run);
   if (name === 'preview') return previewed(run, false);
   if (name === 'up') return updated(run, false);
   if (name === 'destroy') return args.includes('--preview-only') ? previewed(run, true) : updated(run, true);
-  throw new Complaint(`unknown command "${name}" for "pulumi"`);
+  throw new CliError(`unknown command "${name}" for "pulumi"`);
 }
 
 const said = (write: (text: string) => void, text: string): number => {
@@ -121,9 +121,9 @@ function configured({ args, folder, input }: FakeCall, project: Project, stack: 
 
 const streams = ({ environment }: FakeCall): Form => (environment['PULUMI_ENABLE_STREAMING_JSON_PREVIEW'] === 'true' ? 'stream' : 'document');
 
-const tellerOf = ({ call, project, backend }: Run, form: Form, planning: boolean): Teller => {
+const tellerOf = ({ call, project, backend }: Run, form: Form, planning: boolean): Reporter => {
   const config = Object.fromEntries(Object.entries(project.config).map(([name, value]) => [name.includes(':') ? name : `${project.name}:${name}`, value]));
-  return openTeller({
+  return createReporter({
     form,
     planning,
     config,
@@ -140,24 +140,24 @@ function refreshed(run: Run): number {
   const { call, backend, state } = run;
   const { unreadable = [], unreached = [] } = backend.mischief;
   const target = flagValue(call.args, '--target');
-  const teller = tellerOf(run, streams(call), true);
+  const reporter = tellerOf(run, streams(call), true);
   let failed = false;
   for (const old of state.resources.filter(({ urn }) => target === undefined || urn === target)) {
     const step: Step = { op: 'refresh', urn: old.urn, type: old.type, custom: old.custom, old, inputs: old.inputs };
     const name = nameOf(old.urn);
-    teller.begun(step);
+    reporter.begun(step);
     if (unreadable.includes(name)) {
-      teller.says('error', `Preview failed: cannot read ${name}`, old.urn);
+      reporter.says('error', `Preview failed: cannot read ${name}`, old.urn);
       failed = true;
     } else if (target === undefined && unreached.includes(name)) failed = true;
     else {
       const live = old.custom ? backend.world()[name] : old.outputs;
       const op = live === undefined ? 'delete' : JSON.stringify(live) === JSON.stringify(old.outputs) ? 'same' : 'update';
-      teller.ended(step, live === undefined ? undefined : { ...old, outputs: live }, op);
+      reporter.ended(step, live === undefined ? undefined : { ...old, outputs: live }, op);
     }
   }
-  if (failed) teller.says('error', 'preview failed');
-  teller.close(failed ? 'failed' : 'succeeded');
+  if (failed) reporter.says('error', 'preview failed');
+  reporter.close(failed ? 'failed' : 'succeeded');
   return failed ? 255 : 0;
 }
 
@@ -175,9 +175,9 @@ function readIn({ backend, state }: Run): StackState {
 function previewed(run: Run, destroys: boolean): number {
   const { call, project, stack } = run;
   const state = call.args.includes('--refresh') ? readIn(run) : run.state;
-  const teller = tellerOf(run, streams(call), true);
+  const reporter = tellerOf(run, streams(call), true);
   const steps = stepsTo(project, stack, state, destroys);
-  const fault = tellAhead(run, teller, steps, state, { destroys });
+  const fault = reportPreview(run, reporter, steps, state, { destroys });
   const file = flagValue(call.args, '--save-plan');
   if (fault === undefined && file !== undefined) writeFileSync(file, JSON.stringify(planOf(steps)));
   return fault === undefined ? 0 : 255;
@@ -189,24 +189,24 @@ interface Ahead {
 }
 
 /** Failures configured as `preview:<name>` or `refresh:<name>` occur here. */
-function tellAhead(run: Run, teller: Teller, steps: readonly Step[], state: StackState, { destroys, plan }: Ahead): string | undefined {
+function reportPreview(run: Run, reporter: Reporter, steps: readonly Step[], state: StackState, { destroys, plan }: Ahead): string | undefined {
   const { backend, project, stack } = run;
-  teller.begun(rootStep(run));
+  reporter.begun(rootStep(run));
   for (const step of steps) {
     const fault =
       backend.mischief.fails?.[`${run.call.args.includes('--refresh') ? 'refresh' : 'preview'}:${nameOf(step.urn)}`] ??
       (plan === undefined ? undefined : violation(plan, step));
     if (fault !== undefined) {
-      teller.says('error', `error: ${fault}`, step.urn);
-      teller.close('failed');
+      reporter.says('error', `error: ${fault}`, step.urn);
+      reporter.close('failed');
       return fault;
     }
-    teller.begun(step);
-    teller.ended(step);
+    reporter.begun(step);
+    reporter.ended(step);
   }
   const unseen = plan === undefined ? undefined : unmet(plan, steps);
-  if (unseen !== undefined) teller.says('error', `error: ${unseen.fault}`, unseen.urn);
-  teller.close(unseen === undefined ? 'succeeded' : 'failed', {
+  if (unseen !== undefined) reporter.says('error', `error: ${unseen.fault}`, unseen.urn);
+  reporter.close(unseen === undefined ? 'succeeded' : 'failed', {
     urn: rootUrn(stack, project.name),
     old: state.outputs,
     ...(destroys ? {} : { now: outputsOf(run, state, steps) }),
@@ -224,7 +224,7 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
   const { call, backend, project, stack } = run;
   const { locked } = backend.mischief;
   if (locked !== undefined)
-    throw new Complaint(
+    throw new CliError(
       `the stack is currently locked by 1 lock(s). Either wait for the other process(es) to end or delete the lock file with \`pulumi cancel\`.\n  ${locked}`,
     );
   const refreshes = call.args.includes('--refresh');
@@ -232,21 +232,21 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
   const steps = stepsTo(project, stack, state, destroys);
   const file = flagValue(call.args, '--plan');
   const plan = file === undefined ? undefined : (JSON.parse(readFileSync(file, 'utf8')) as SavedPlan);
-  if (!call.args.includes('--skip-preview') && tellAhead(run, tellerOf(run, 'document', true), steps, state, { destroys, plan }) !== undefined) return 255;
-  const teller = tellerOf(run, 'wide', false);
+  if (!call.args.includes('--skip-preview') && reportPreview(run, tellerOf(run, 'document', true), steps, state, { destroys, plan }) !== undefined) return 255;
+  const reporter = tellerOf(run, 'wide', false);
   if (refreshes)
     for (const old of run.state.resources) {
       const step: Step = { op: 'refresh', urn: old.urn, type: old.type, custom: old.custom, old, inputs: old.inputs };
-      teller.begun(step);
-      teller.ended(step, old, 'update');
+      reporter.begun(step);
+      reporter.ended(step, old, 'update');
     }
-  teller.begun(rootStep(run));
+  reporter.begun(rootStep(run));
   const before = state.outputs;
   for (const planned of steps) {
     const step = planned.inputs === undefined ? planned : { ...planned, inputs: linked(wanted(run, planned), project, stack, state) as Properties };
     const key = `${step.op}:${nameOf(step.urn)}`;
     const fault = (plan === undefined ? undefined : violation(plan, step)) ?? backend.mischief.fails?.[key];
-    teller.begun(step);
+    reporter.begun(step);
     if (backend.mischief.dies === key) {
       backend.write(stack, { ...state, pending: [step.urn] });
       call.die?.();
@@ -258,24 +258,24 @@ async function updated(run: Run, destroys: boolean): Promise<number> {
       const interrupted = call.hang?.();
       backend.note('hangs');
       await interrupted;
-      teller.says('error', 'update canceled');
-      teller.close('failed');
+      reporter.says('error', 'update canceled');
+      reporter.close('failed');
       return 1;
     }
     if (fault !== undefined) {
-      teller.says('error', `error: ${fault}`, step.urn);
-      teller.failed(step);
-      teller.close('failed');
+      reporter.says('error', `error: ${fault}`, step.urn);
+      reporter.failed(step);
+      reporter.close('failed');
       backend.write(stack, state);
       return 255;
     }
     const { next, made } = done(run, state, step);
     state = next;
-    teller.ended(step, made);
+    reporter.ended(step, made);
   }
   const now = destroys ? undefined : outputsOf({ ...run, state }, state);
   backend.write(stack, { ...state, outputs: now ?? {}, pending: [] });
-  teller.close('succeeded', { urn: rootUrn(stack, project.name), old: before, ...(now === undefined ? {} : { now }) });
+  reporter.close('succeeded', { urn: rootUrn(stack, project.name), old: before, ...(now === undefined ? {} : { now }) });
   return 0;
 }
 

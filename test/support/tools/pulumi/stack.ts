@@ -23,7 +23,7 @@ export interface StackState {
   readonly pending: readonly string[];
 }
 
-export interface Mischief {
+export interface PulumiFaults {
   readonly version?: string;
   /** Flags that this release does not know. */
   readonly unknownFlags?: readonly string[];
@@ -51,7 +51,7 @@ export interface Backend {
   write(stack: string, state: StackState): void;
   world(): Record<string, Properties>;
   setWorld(world: Readonly<Record<string, Properties>>): void;
-  readonly mischief: Mischief;
+  readonly mischief: PulumiFaults;
   /** Writes a marker for a waiting test. */
   note(name: string): void;
 }
@@ -69,7 +69,7 @@ export function openBackend(folder: string): Backend {
     write: (stack, state) => write(stateName(stack), state),
     world: () => read('world') ?? {},
     setWorld: (world) => write('world', world),
-    mischief: read<Mischief>('mischief') ?? {},
+    mischief: read<PulumiFaults>('mischief') ?? {},
     note: (name) => write(name, true),
   };
 }

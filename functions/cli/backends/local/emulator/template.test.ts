@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { localTiming } from '../../../../../infra/constructs/timing.ts';
 import { synthesizeTemplate } from '../../../../../infra/template.ts';
-import { localTiming } from '../../../../../infra/timing.ts';
 import { withConcurrency, withoutWorkers } from './template.ts';
 
 const template = synthesizeTemplate({ timing: localTiming }) as Parameters<typeof withConcurrency>[0];

@@ -1,0 +1,88 @@
+import type { Params, ReleaseContext, Scalar } from '../config/plan.ts';
+import type { BackendConfig, StackRoot, StructuredVariables, Tool } from '../iac/tool-work.ts';
+import type { OpCall } from './call.ts';
+import type { Outputs, Remembered } from './resource.ts';
+import type { ResolvedParams } from './value.ts';
+
+/** An action's undo request. Stored unencrypted, so it must not contain secrets. */
+export interface StoredRequest {
+  readonly method: string;
+  readonly path: string;
+  /** JSON text. */
+  readonly body?: string;
+  /** Name of the header that the idempotency key goes into. */
+  readonly keyHeader?: string;
+}
+
+/**
+ * `deployed`: a finished build has the values. `pending`: one is running or expected. `outdated`: the deployment is older than the writes.
+ * `unbuilt`: the commit's build failed or was skipped, and there is nothing to rebuild. `undeployed`: nothing was ever built that could keep old values.
+ */
+export type RedeployStatus = 'deployed' | 'pending' | 'outdated' | 'unbuilt' | 'undeployed';
+
+/** An op that runs an infrastructure tool instead of sending requests. Of its provider methods, the engine uses only `identity`. */
+export interface StackOp {
+  /** Whether the tool refreshes live state in every plan. If false, a plan reports drift only on request. */
+  readonly readsLive: boolean;
+  /** Builds the stack configuration. Pending values are omitted from `variables`; such a line is not planned yet. @throws LockkeeperError PARAM_INVALID. */
+  of(params: ResolvedParams): StackLine;
+}
+
+/** A stack's configuration from the plan file. */
+export interface StackLine {
+  readonly tool: Tool;
+  /** Exact tool version. Default: the installed version. */
+  readonly version?: string;
+  readonly root: StackRoot;
+  readonly variables: Readonly<Record<string, Scalar>>;
+  /** Which of the variables are secret. */
+  readonly secretVariables: readonly string[];
+  readonly structured?: StructuredVariables;
+  /** The line's `backend_config`, and the secrets inside it. */
+  readonly backend?: { readonly config: BackendConfig; readonly secrets: readonly string[] };
+}
+
+/** Redeploys once for the writes of several lines. The ledger tracks which redeploys are due. `run` may be called again for the same writes. */
+export interface RedeployOp {
+  /** Names the deployment affected by the line's writes, if any, from unresolved parameters. Must not contain secrets. */
+  group(params: Params, context: ReleaseContext): string | undefined;
+  /**
+   * Starts a deployment if the latest one for the run's commit predates the writes, by the provider's clock. Returns true if this or an
+   * earlier call requested one after the writes.
+   * @param written resources written since the last deployment. Some may no longer exist.
+   */
+  run(written: readonly Remembered[], group: string, call: OpCall): Promise<boolean>;
+  /** The redeploy stays due until this returns `deployed`. Absent: until `run` returns. Writes nothing. */
+  status?(written: readonly Remembered[], group: string, call: OpCall): Promise<RedeployStatus>;
+  /** The deployment's external outputs. Same contract as `awaitExternal`. */
+  outputs(group: string, call: OpCall): Promise<Outputs | undefined>;
+}
+
+/** A manual step as Markdown, with all references resolved. Must not contain secrets. */
+export interface Step {
+  /** A single line of text that identifies the step. */
+  readonly title: string;
+  readonly instructions: string;
+  /** Instructions to show on destroy. If absent, destroy only removes the ledger entry. */
+  readonly undo?: string;
+}
+
+/** An op that a user performs by hand. Of its resource methods, the engine uses only `diff`. */
+export interface ManualOp {
+  /** @throws LockkeeperError PARAM_INVALID; SECRET_IN_IDENTITY for a sensitive value anywhere. */
+  step(params: ResolvedParams): Step;
+  /** Whether the provider shows the step as done; undefined if the line defines no check. */
+  seen?(params: ResolvedParams, call: OpCall): Promise<boolean | undefined>;
+}
+
+/**
+ * An op that sends one request instead of managing a resource. The engine consults only the ledger and never calls `read`. `diff` must return
+ * one change with the trigger's hash.
+ */
+export interface ActionOp {
+  /** @param key idempotency key, stable across retries. Send it in the header that the line names, if any. */
+  send(params: ResolvedParams, call: OpCall, key: string): Promise<void>;
+  /** The request that a destroy sends; undefined where there is none. */
+  undo(params: ResolvedParams): StoredRequest | undefined;
+  sendUndo(undo: StoredRequest, call: OpCall, key: string): Promise<void>;
+}

@@ -1,0 +1,109 @@
+import type { Problem } from '../../errors/error.ts';
+import type { ProviderBlock, Scalar } from '../config/plan.ts';
+import type { FieldHashes, Side } from './value.ts';
+
+/**
+ * Data that an op needs to find and delete a resource without the plan file, such as paths, methods and field names. Stored unencrypted in the
+ * ledger and receipts, so it must not contain secrets.
+ */
+export type Recall = ProviderBlock;
+
+/** A resource as read from the provider. */
+export interface LiveResource {
+  /** The adapter's fully qualified name for the resource, such as `env:preview:feat/x:DATABASE_URL`. Must not contain secrets. */
+  readonly key: string;
+  /** The provider's id. */
+  readonly id: string;
+  /** Hex SHA-256 of the state that the plan controls. The engine stores only an HMAC of it. */
+  readonly hash: string;
+  readonly label: string;
+  /** Creation time according to the provider, epoch ms. Used to recognize an interrupted create. */
+  readonly createdAt?: number;
+  /** Last write time according to the provider, epoch ms. Used to recognize an interrupted update of a hidden value. */
+  readonly changedAt?: number;
+  /** The resource was found by id but no longer matches its key. It may now be in a protected environment, so it is never deleted. */
+  readonly moved?: true;
+  readonly recall?: Recall;
+  /** The line uses `keep`, so `hash` covers the resource's existence but not its value. */
+  readonly kept?: true;
+  /** The provider never returns the value: `hash` changes with every write, and `changedAt` says when. */
+  readonly writeOnly?: true;
+}
+
+/** The difference between a resource's planned and live state. */
+export interface ResourceChange {
+  readonly key: string;
+  readonly kind: 'create' | 'update' | 'unchanged';
+  readonly label: string;
+  /** A user asked to delete and recreate the resource. Set by the engine. */
+  readonly replaces?: true;
+  /** The resource's hash after the change, recorded in its intent. Absent while a value is pending. */
+  readonly hash?: string;
+  /** The provider hides the live value, so the op reports an update and the engine compares against the last write. */
+  readonly unreadable?: true;
+  readonly fields: readonly FieldChange[];
+  /** Stored in the intent, to find the resource if the create response is lost. */
+  readonly recall?: Recall;
+}
+
+/** One changed attribute: old and new values for display, and their hashes ({@link fieldHashes}) for approval. */
+export interface FieldChange extends FieldHashes {
+  readonly path: string;
+  readonly before: Side;
+  readonly after: Side;
+}
+
+/** A change for storage and display. Hashes are omitted because short values could be guessed from them. */
+export type ShownChange = Omit<ResourceChange, 'hash' | 'unreadable' | 'fields' | 'recall' | 'kind'> & {
+  /** `delete` appears only in removals. */
+  readonly kind: ResourceChange['kind'] | 'delete';
+  readonly fields: readonly ShownField[];
+  /** The change overwrites an existing resource that is in no ledger. */
+  readonly adopts?: true;
+  /** For a stack resource: the operation on the tool's state, on its own or before an update. */
+  readonly as?: 'import' | 'forget' | 'move';
+  /** For a replacement: the new resource is created before the old one is deleted. */
+  readonly createsFirst?: true;
+};
+export type ShownField = Omit<FieldChange, keyof FieldHashes> & { readonly forcesReplacement?: true };
+
+export type Outputs = Readonly<Record<string, Scalar>>;
+
+export interface Reading<L> {
+  readonly resources: readonly LiveResource[];
+  /** Immediate outputs available from the live state. */
+  readonly outputs: Outputs;
+  /** The op's own representation of live state, passed to `diff` and `apply`. */
+  readonly live: L;
+  /** Shown with the run; not part of the approval digest. */
+  readonly warnings?: readonly Problem[];
+}
+
+/** `done: false` means that the provider is still working; the job is retried after `seconds`. */
+export type Applied =
+  | {
+      readonly done: true;
+      readonly resources: readonly LiveResource[];
+      readonly created: readonly string[];
+      readonly outputs: Outputs;
+      readonly notes?: Readonly<Record<string, string>>;
+    }
+  | { readonly done: false; readonly seconds: number; readonly why: string };
+
+/**
+ * A resource's value before it was overwritten, in a form that the op can restore. Encrypted in the ledger and never displayed. `secret` is
+ * masked in all output; `form` holds non-secret attributes such as a type or target.
+ */
+export interface Previous {
+  readonly secret: string;
+  readonly form?: Readonly<Record<string, Scalar>>;
+}
+
+/** Enough of a ledger entry to find and delete its resource without the plan file. An intent has no `id`. */
+export interface Remembered {
+  readonly key: string;
+  readonly id?: string;
+  readonly recall?: Recall;
+  /** For a redeploy: the provider's time of the write, epoch ms, if the response was recorded. */
+  readonly changedAt?: number;
+}

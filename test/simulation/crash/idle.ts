@@ -1,0 +1,16 @@
+import type { Harness } from '../../support/harness/harness.ts';
+import { liveLeases } from '../../support/invariants/consistency.ts';
+import { runsOf } from '../property/state.ts';
+
+/** Statuses of records that still need processing. */
+const due = new Set(['recorded', 'open', 'untold']);
+
+/** Whether the sweep has nothing left to do. */
+export function isIdle(bench: Harness): boolean {
+  // A stalled worker may have taken the lease of a finished run. That lease expires on its own (P3).
+  return (
+    runsOf(bench).every((run) => ['done', 'waiting', 'awaiting'].includes(run.phase) && !(run.outcome === 'failed' && run.resumeAt !== undefined)) &&
+    !bench.memory.each().some((item) => due.has(String(item['status']))) &&
+    liveLeases(bench).length === 0
+  );
+}

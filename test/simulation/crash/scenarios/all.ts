@@ -1,0 +1,36 @@
+import type { CrashScenario } from '../scenario.ts';
+import { approval } from './approval.ts';
+import { cancel } from './cancel.ts';
+import { plan, taken } from './foreign-resources.ts';
+import { ownershipTransfer } from './ownership-transfer.ts';
+import { parents } from './parents.ts';
+import { redeploy } from './redeploy.ts';
+import { again, destroy, firstApply, renewal, rollback, takeover, update } from './releases.ts';
+import { restore, undoRestore } from './restore.ts';
+import { stack, stackDestroy, stackUpdate } from './stack.ts';
+import { upgrade } from './upgrade.ts';
+import { waiting } from './waiting.ts';
+
+export const scenarios: readonly CrashScenario[] = [
+  firstApply,
+  update,
+  again,
+  rollback,
+  destroy,
+  takeover,
+  approval,
+  waiting,
+  ownershipTransfer,
+  renewal,
+  plan,
+  taken,
+  stack,
+  stackUpdate,
+  stackDestroy,
+  cancel,
+  parents,
+  redeploy,
+  upgrade,
+  restore,
+  undoRestore,
+];

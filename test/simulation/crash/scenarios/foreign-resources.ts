@@ -1,0 +1,76 @@
+/** Scenarios with a resource that Lockkeeper did not create. */
+import { runsOf } from '../../property/state.ts';
+import { pullHook } from '../hooks.ts';
+import { type CrashScenario, togglePullRequest } from '../scenario.ts';
+import type { Simulator } from '../simulator.ts';
+import { applied } from './releases.ts';
+
+const theirs = 'theirs';
+
+const checkUntouched = ({ bench }: Simulator): string[] => {
+  const value = bench.provider.find(theirs)?.value;
+  return value === 'by hand' ? [] : [`I5: what somebody made by hand is ${value}`];
+};
+
+const changed = { pull: 7, commit: 'two', things: ['a', 'b', 'more', theirs] };
+
+export const plan: CrashScenario = {
+  name: 'plan',
+  about: 'A CLI plan next to a manually created resource writes nothing.',
+  overtake: (simulator) => togglePullRequest(simulator, changed),
+  async before(simulator) {
+    simulator.bench.provider.edit(theirs, 'by hand');
+    await applied([
+      { id: 'a', things: { a: '1' } },
+      { id: 'b', things: { b: { from: 'a.value' } } },
+    ])(simulator);
+  },
+  async play(simulator) {
+    const { bench } = simulator;
+    bench.pull(7, 'two', [
+      { id: 'a', things: { a: '2', more: '1' } },
+      { id: 'b', things: { b: { from: 'a.value' } } },
+    ]);
+    bench.clock.advance(1);
+    await bench.command({ intent: 'plan', commit: 'two', scope: 'pr-7', branch: 'feat-7', options: { busy: 'wait' } });
+    await simulator.runUntilIdle();
+  },
+  after(simulator, { overtaken }) {
+    const { bench } = simulator;
+    const planned = runsOf(bench).find(({ intent }) => intent === 'plan');
+    const things = bench.provider.names().join();
+    // The overtaking run closed the pull request.
+    return [
+      ...(things === `${overtaken ? '' : 'a=1,b=1,'}${theirs}=by hand` ? [] : [`I4: after a plan there is ${things}`]),
+      ...(planned?.phase === 'done' ? [] : [`I11: the plan is stuck in ${planned?.phase}`]),
+      ...checkUntouched(simulator),
+    ];
+  },
+  where: changed,
+};
+
+export const taken: CrashScenario = {
+  name: 'taken',
+  about: 'A line that would overwrite a manually created resource is refused.',
+  overtake: (simulator) => togglePullRequest(simulator, { pull: 7, commit: 'one' }),
+  async before({ bench }) {
+    bench.provider.edit(theirs, 'by hand');
+  },
+  async play(simulator) {
+    simulator.bench.pull(7, 'one', [
+      { id: 'a', things: { a: '1' } },
+      { id: 'b', things: { [theirs]: '2' }, depends_on: ['a'] },
+    ]);
+    await simulator.hook(pullHook('opened', 7, 'one'));
+    await simulator.runUntilIdle();
+  },
+  after(simulator, { overtaken }) {
+    const { bench } = simulator;
+    if (overtaken) return checkUntouched(simulator);
+    const outcome = runsOf(bench).at(-1)?.outcome;
+    // Remove the conflict from the plan.
+    bench.pull(7, 'one', [{ id: 'a', things: { a: '1' } }]);
+    return [...checkUntouched(simulator), ...(outcome === 'failed' ? [] : [`I5: a line that wants what is somebody else's ends its run ${outcome}`])];
+  },
+  where: { pull: 7, commit: 'one', things: ['a', theirs] },
+};

@@ -1,3 +1,0 @@
-import type { Found } from './explore.ts';
-
-export const storyText = ({ breaks, story }: Found): string => [`  ${breaks}`, ...story.map((says, at) => `    ${String(at).padStart(2)}. ${says}`)].join('\n');

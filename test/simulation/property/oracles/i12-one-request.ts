@@ -1,0 +1,37 @@
+import type { PlanStale } from '../../../../shared/model/run/report.ts';
+import { type Observations, runsOf } from '../state.ts';
+import { setTo, type Write } from './table-writes.ts';
+
+/**
+ * I12: a run has exactly one open approval request while waiting and none once done. Each extra request has a stale record, which is completed
+ * unless replanning failed or the run was ended.
+ */
+export function invalidApprovalRequests({ bench }: Observations): string[] {
+  const items = bench.memory.items(({ sk }) => sk.startsWith('QUESTION#') || sk.startsWith('STALE#'));
+  const questions = items.filter((item) => item.sk.startsWith('QUESTION#'));
+  return runsOf(bench).flatMap((run) => {
+    const own = questions.filter((item) => item['run'] === run.id);
+    const open = own.filter((item) => item['state'] === 'open');
+    const stopped = items.filter((item) => item.pk === `RUN#${run.id}` && item.sk.startsWith('STALE#'));
+    const late = stopped.length > 0 ? writtenWhenDone(bench.memory.writes, run.id) : new Set();
+    const stops = stopped.filter(({ sk }) => !late.has(sk)) as unknown as PlanStale[];
+    const numbers = own.map((item) => item['q'] as number);
+    const wrong = [];
+    if (run.phase === 'awaiting' && (open.length !== 1 || open[0]?.['digest'] !== run.question?.digest))
+      wrong.push(`${open.length} open questions while it asks`);
+    if (run.phase === 'done' && open.length > 0) wrong.push(`${open.length} open questions although it is done`);
+    if (new Set(numbers).size !== numbers.length) wrong.push(`a question number twice: ${numbers}`);
+    if (own.length > 1 + stops.length) wrong.push(`${own.length} questions for ${stops.length} stops`);
+    const unsaid = stops.filter((stop) => stop.replanned === null);
+    if (run.phase === 'awaiting' && unsaid.length > 0) wrong.push('a stop that says nothing of the plan made anew, although that is asked about');
+    if (run.outcome === 'complete' && unsaid.length > 0) wrong.push('complete, with a stop that was never planned again');
+    return wrong.map((why) => `I12: run ${run.id}: ${why}`);
+  });
+}
+
+/** Items written by a stalled function after the run ended. They have no effect. */
+function writtenWhenDone(writes: readonly Write[], run: string): ReadonlySet<string> {
+  const own = writes.filter(({ applied, key }) => applied && key.pk === `RUN#${run}`);
+  const done = own.findIndex((write) => write.key.sk === 'META' && setTo(write, 'phase') === 'done');
+  return new Set(done < 0 ? [] : own.slice(done).map(({ key }) => key.sk));
+}

@@ -1,0 +1,35 @@
+import fc from 'fast-check';
+import { saveCounterexample } from './found.ts';
+import { playScenario } from './play.ts';
+import type { PropertyScenario } from './scenario.ts';
+import { createPropertyState } from './state.ts';
+import { type Tally, tally } from './tally.ts';
+
+/** Total for preview and protected scenarios. */
+const runs = Number(process.env['LOCKKEEPER_PROPERTY_RUNS'] ?? 1000);
+/** Fixed by default, so that failures come from code changes. Accepts a number or `random`. */
+const given = process.env['LOCKKEEPER_PROPERTY_SEED'] ?? '5';
+
+export interface PropertyRunResult {
+  readonly tally: Tally;
+  readonly stories: number;
+}
+
+/** Runs a share of the total, not counting scenarios without writes. Shrinks and saves any counterexample. @throws Error with the seed, file and violations. */
+export async function runScenarios(stories: fc.Arbitrary<PropertyScenario>, share: number): Promise<PropertyRunResult> {
+  const told = tally();
+  const numRuns = Math.ceil(runs * share);
+  const seed = given === 'random' ? undefined : Number(given);
+  const property = fc.asyncProperty(stories, async (story) => {
+    const stage = await playScenario(story, createPropertyState(story));
+    fc.pre(stage.sent.length > 0);
+    told.add(stage);
+  });
+  const result = await fc.check(property, { numRuns, ...(seed === undefined ? {} : { seed }) });
+  console.log(`seed ${result.seed}: ${told.toString()}`);
+  if (!result.failed) return { tally: told, stories: numRuns };
+  const [counterexample] = result.counterexample ?? [];
+  const why = result.errorInstance instanceof Error ? result.errorInstance.message : String(result.errorInstance);
+  const file = counterexample && saveCounterexample(counterexample, why.split('\n')[0] as string);
+  throw new Error(`seed ${result.seed}, path ${result.counterexamplePath}, kept as ${file}:\n${why}`, { cause: result.errorInstance });
+}

@@ -1,0 +1,219 @@
+/** The in-memory harness configured with the real handlers, adapters and GitHub client, which call the provider simulator over HTTP. */
+import type { APIGatewayProxyEventV2 } from 'aws-lambda';
+import { allowList } from '../../../functions/github-webhook/allow-list.ts';
+import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
+import type { Webhook } from '../../../infra/simulator/github/webhook.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import type { SlackRequest } from '../../../infra/simulator/slack/press.ts';
+import type { SimState as CloudState } from '../../../infra/simulator/state/world.ts';
+import { opBinder } from '../../../shared/adapters/bind.ts';
+import { createRegistry, registry } from '../../../shared/adapters/registry.ts';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { Op } from '../../../shared/model/op/op.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import type { RunLine } from '../../../shared/model/run/run-line.ts';
+import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
+import { slackChat } from '../../../shared/platform/slack/chat.ts';
+import type { Ports, Timing } from '../../../shared/runtime/ports.ts';
+import { readRunLines } from '../../../shared/store/runs/run-store.ts';
+import type { Invocation } from '../faults/injector.ts';
+import { type FakeStacks, fakeStacks } from '../ports/fake-stacks.ts';
+import { secretStores } from '../ports/secret-stores.ts';
+import { type ClockedCloud, startTime } from './cloud.ts';
+import { handlersOf, webhookSecret } from './handlers.ts';
+import { createHarness, type Harness, storeLost } from './harness.ts';
+import { createPoller } from './poller.ts';
+
+/** The timing of a real installation. */
+export const deployedTiming: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
+
+export { signingSecret } from './slack.ts';
+
+const botToken = 'xoxb-the-bot-token-of-the-house';
+
+export interface CloudHarnessOptions {
+  /** Default: `deployed`. */
+  readonly stack?: Ports['stack'];
+  readonly timing?: Partial<Timing>;
+  /** Ops to add to the built-in ones. */
+  readonly adapters?: readonly Op[];
+  /** The simulator's initial state. Default: the demo seed. */
+  readonly state?: CloudState;
+}
+
+export interface CloudHarness extends Pick<Harness, 'clock' | 'memory' | 'bucket' | 'queues' | 'states' | 'fates' | 'world' | 'deliver' | 'quiet' | 'run'> {
+  readonly sim: ClockedCloud['sim'];
+  /** The fake tool for stack lines. */
+  readonly stacks: FakeStacks;
+  /** Keyed by `<environment>/<name>`, `aws-sm://<id>` or `ssm://<name>`. */
+  readonly secrets: Map<string, string>;
+  /** Everything that was logged, as the functions would have printed it. */
+  readonly log: readonly string[];
+  /** Every input and output of the state machine. */
+  readonly machineInputs: readonly string[];
+  /** Sends a signed webhook. Reuse a delivery id to redeliver. */
+  webhook(hook: Webhook, delivery?: string): Promise<{ readonly status: number; readonly body: string; readonly delivery: string }>;
+  /** Sends a Slack request and returns the HTTP status. */
+  click(request: SlackRequest): Promise<number>;
+  /** Called before each provider request. */
+  beforeRequest: ((method: string, path: string) => Promise<void>) | undefined;
+  /** The line of the current job. */
+  lineAtWork(): string | undefined;
+  /** Advances the clock, fires the schedule and drains the queues. `late`: the event's delay in minutes. `again`: repeat the last event. */
+  tick(minutes?: number, event?: { readonly late?: number; readonly again?: true }): Promise<void>;
+  /** Runs the nightly cleanup and drains the queues. */
+  night(): Promise<void>;
+  /** Every run, oldest first. */
+  runs(): Run[];
+  lines(id: string): Promise<RunLine[]>;
+  report(id: string): RunReport | undefined;
+}
+
+const credentials = ['NEON_API_KEY', 'VERCEL_TOKEN', 'CLERK_SECRET_KEY'] as const;
+
+function withOps(more: readonly Op[]) {
+  const known = registry.adapters().flatMap((adapter) => registry.ops(adapter).flatMap((name) => registry.find(adapter, name) ?? []));
+  return createRegistry([...known, ...more]);
+}
+
+const serves = allowList(`${demo.owner}/${demo.repository}`);
+
+const connectionLost = (): Error => new TypeError('fetch failed', { cause: { code: 'ECONNRESET' } });
+
+/** Resets the simulator and creates a harness on it. */
+export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOptions = {}): CloudHarness {
+  const { sim, clock } = cloud;
+  sim.control.reset(options.state);
+  clock.set(startTime);
+  const ops = options.adapters ? withOps(options.adapters) : registry;
+  const timing = { ...deployedTiming, ...options.timing };
+  const harness: Harness = createHarness(options.stack ?? 'deployed', { clock, timing, registry: ops, overridePorts, deliver: (mail) => poller.deliver(mail) });
+  const { memory, bucket, queues, runner, states, world, quiet } = harness;
+  const handlers = handlersOf(harness, { log: () => world().log, allows: serves });
+  const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);
+  const machineInputs: string[] = [];
+  const secrets = new Map<string, string>();
+  for (const environment of ['preview', 'staging', 'production'])
+    for (const name of credentials) secrets.set(`${environment}/${name}`, `${name}-${environment}`);
+  const log: string[] = [];
+  const codeHost = githubCodeHost({
+    baseUrl: sim.urls.github,
+    credentials: { appId: String(1_204_512), privateKey: cloud.privateKey },
+    clock,
+    fetch: cloud.fetch,
+    deadline: cloud.deadline,
+  });
+  const chat = slackChat({ baseUrl: sim.urls.slack, botToken, clock, redact: (text) => text, fetch: cloud.fetch, deadline: cloud.deadline });
+  const recordingMachine: Ports['machine'] = {
+    start: (name, input) => {
+      machineInputs.push(`${name} ${JSON.stringify(input)}`);
+      return states.machine.start(name, input);
+    },
+    succeed: (token, output) => {
+      machineInputs.push(JSON.stringify(output));
+      return states.machine.succeed(token, output);
+    },
+  };
+
+  function overridePorts({ redactor }: Ports, life: Invocation): Partial<Ports> {
+    const logAt = (level: string) => (message: string, fields?: Record<string, unknown>) =>
+      void log.push(JSON.stringify({ level, message: redactor.mask(message), ...fields }));
+    const send = life.wrap('provider', { fetch: observedFetch }, connectionLost);
+    const baseUrls = { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk };
+    return {
+      roles: {
+        async assume(role, session) {
+          if (role.endsWith('/nobody')) throw new LockkeeperError({ code: 'ROLE_REFUSED', message: `The role ${role} cannot be assumed: AccessDenied.` });
+          return { AWS_ACCESS_KEY_ID: 'ASIAROLE', AWS_SECRET_ACCESS_KEY: `secret key of ${role}`, AWS_SESSION_TOKEN: `token of ${session}` };
+        },
+      },
+      machine: life.wrap('machine', recordingMachine, storeLost),
+      codeHost,
+      chat,
+      log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') },
+      bindOp: opBinder({
+        baseUrls,
+        simulatedApis: sim.urls.rest,
+        redact: redactor.mask,
+        clock,
+        timeoutMs: timing.httpTimeout,
+        fetch: (...given) => send.fetch(...given),
+        deadline: cloud.deadline,
+      }),
+      secrets: secretStores(secrets),
+      bus: { publish: async (what, detail) => void log.push(JSON.stringify({ announced: what, ...detail })) },
+      serves,
+    };
+  }
+
+  let deliveries = 0;
+  let scheduledAt = clock.now();
+
+  const observedFetch: typeof fetch = async (input, init) => {
+    const { pathname } = new URL(String(input));
+    const prefix = Object.values(sim.urls)
+      .map((url) => new URL(url).pathname)
+      .find((path) => path !== '/' && pathname.startsWith(`${path}/`));
+    await cloudHarness.beforeRequest?.(init?.method ?? 'GET', pathname.slice(prefix?.length ?? 0));
+    return cloud.fetch(input, init);
+  };
+
+  function report(id: string): RunReport | undefined {
+    const run = memory.peek(`RUN#${id}`, 'META') as unknown as Run | undefined;
+    const body = run?.report === undefined ? undefined : bucket.bodies(run.report).at(-1);
+    return body === undefined ? undefined : (JSON.parse(body) as RunReport);
+  }
+
+  const cloudHarness: CloudHarness = {
+    clock,
+    sim,
+    memory,
+    bucket,
+    queues,
+    states,
+    stacks: fakeStacks(bucket, runner),
+    fates: harness.fates,
+    secrets,
+    log,
+    machineInputs,
+    world,
+    beforeRequest: undefined,
+    async webhook({ event, payload }, delivery = `delivery-${++deliveries}`) {
+      const body = JSON.stringify(payload);
+      const request = { headers: deliveryHeaders(event, body, webhookSecret, delivery), body, isBase64Encoded: false } as unknown as APIGatewayProxyEventV2;
+      const answer = await handlers.webhook(request);
+      return { status: answer.statusCode ?? 200, body: answer.body ?? '', delivery };
+    },
+    async click({ headers, body }) {
+      const event = { headers, body, isBase64Encoded: false } as unknown as APIGatewayProxyEventV2;
+      return (await handlers.click(event)).statusCode ?? 200;
+    },
+    lineAtWork() {
+      const mail = poller.current();
+      return mail?.queue === 'lines' ? mail.message.line : undefined;
+    },
+    deliver: poller.deliver,
+    quiet,
+    async tick(minutes = 15, { late = 0, again } = {}) {
+      clock.advance(minutes * 60_000);
+      states.expire();
+      scheduledAt = again ? scheduledAt : clock.now() - late * 60_000;
+      // A failed sweep is only logged, since the next one replaces it.
+      await handlers.schedule('tick', scheduledAt).catch((error: unknown) => void log.push(String(error)));
+      await quiet();
+    },
+    async night() {
+      await handlers.schedule('night');
+      await quiet();
+    },
+    run: harness.run,
+    runs() {
+      const made = memory.writes.flatMap(({ applied, key, change }) => (applied && 'put' in change && change.put['item'] === 'run' ? [key] : []));
+      return made.map(({ pk, sk }) => memory.peek(pk, sk) as unknown as Run);
+    },
+    lines: (id) => readRunLines(memory.table, id),
+    report,
+  };
+  return cloudHarness;
+}

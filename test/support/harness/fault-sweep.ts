@@ -1,0 +1,131 @@
+/** Injects one fault at a time at every port call of a scenario. */
+import { describe, expect, test } from 'vitest';
+import { canonical } from '../../simulation/model/canonical.ts';
+import type { PortFault } from '../faults/injector.ts';
+import { consistencyViolations } from '../invariants/consistency.ts';
+import { createHarness, type Harness, type HarnessOptions } from './harness.ts';
+
+/** Only a lost provider request or response may fail a run. Other faults must only cost time. */
+export const mayFail = (harness: Harness): boolean => /^(lost|unsent) provider/.test(harness.fates.met() ?? '');
+
+/** Drains the queues and sweeps as needed, as an installation would within an hour. */
+export async function runUntilIdle(harness: Harness): Promise<void> {
+  await harness.quiet();
+  for (let times = 0; times < 4 && consistencyViolations(harness).length > 0; times += 1) await harness.sweep();
+  // A delete with a lost response stays in the ledger until the next run.
+  expect(consistencyViolations(harness).filter((one) => !(mayFail(harness) && one.endsWith('in the ledger and not at the provider')))).toEqual([]);
+}
+
+/** `SWEEP_ONLY=<fault>:<call>:<part of a scenario name>` runs one fault and prints its trace. */
+const only = process.env['SWEEP_ONLY']?.split(':');
+
+const changes = (name: string): boolean => /write|put|control|lines|send|start|succeed/.test(name);
+
+/** Allows for hundreds of repetitions on a busy machine. */
+const slowest = 600_000;
+
+/** One step of a scenario, from idle to idle. It receives the previous step's result, usually a run id. Returning a non-string ends the scenario. */
+export type Part = (harness: Harness, run: string) => Promise<unknown>;
+
+/** Harness options and fault-free setup. */
+export interface SweepOptions extends HarnessOptions {
+  /** `embedded` by default. */
+  readonly stack?: 'embedded' | 'deployed';
+  readonly first?: (harness: Harness) => Promise<void>;
+}
+
+/** The snapshot, call count and input at the start of a step. */
+interface Checkpoint {
+  readonly back: () => void;
+  readonly calls: number;
+  readonly run: string;
+}
+
+/**
+ * Runs each scenario without faults, then with each fault at each call. A multi-step scenario resumes from the affected step, and stops early
+ * when it reaches a state that was already checked.
+ */
+export function sweepFaults(what: string, scenarios: Readonly<Record<string, Part | readonly Part[]>>, parts: SweepOptions = {}): void {
+  describe.each(Object.entries(scenarios))(`%s, ${what}`, async (name, scenario) => {
+    const told = await tellOnce(Array.isArray(scenario) ? scenario : [scenario as Part], parts);
+
+    test.each(['before', 'after', 'lost', 'unsent'] as const)('%s', { timeout: slowest }, async (fate: PortFault) => {
+      const broken: string[] = [];
+      for (const [at, call] of told.calls.entries()) {
+        // Skip equivalent faults: a crash after a call equals one before the next, reads change nothing, and an unsent read equals a lost one.
+        const [last, next] = [told.calls[at - 1], told.calls[at + 1]];
+        if (fate === 'after' && next?.life === call.life) continue;
+        if (fate === 'before' && last?.life === call.life && !changes(last.name)) continue;
+        if (fate === 'unsent' && !changes(call.name)) continue;
+        if (only && (!name.includes(only[2] ?? '') || only[0] !== fate || Number(only[1]) !== at)) continue;
+        await told.tell(at, fate).catch((error: Error) => broken.push(`${at} ${error.message}`));
+      }
+      expect(broken).toEqual([]);
+    });
+  });
+}
+
+interface ToldStory {
+  readonly calls: readonly { readonly name: string; readonly life: number }[];
+  /** Reruns with one fault. @throws Error naming the call if the scenario fails. */
+  tell(at: number, fate: PortFault): Promise<void>;
+}
+
+async function tellOnce(scenario: readonly Part[], { first, stack = 'embedded', ...parts }: SweepOptions): Promise<ToldStory> {
+  const begun = async (): Promise<Harness> => {
+    const harness = createHarness(stack, parts);
+    await first?.(harness);
+    return harness;
+  };
+  let harness = await begun();
+  const skipped = harness.fates.calls.length;
+  const places: Checkpoint[] = [{ back: harness.keep(), calls: 0, run: '' }];
+  /** The end states already explored, per step. */
+  const seen = scenario.map(() => new Set<string>());
+  for (const [number, part] of scenario.entries()) {
+    const run = await part(harness, places[number]?.run ?? '');
+    if (number === scenario.length - 1) break;
+    if (typeof run !== 'string') throw new Error(`part ${number + 1} of a story ends it, undisturbed`);
+    seen[number]?.add(endOf(harness, false));
+    places.push({ back: harness.keep(), calls: harness.fates.calls.length - skipped, run });
+  }
+  const calls = harness.fates.calls.slice(skipped);
+
+  /** Whether this state was already checked at least as strictly. */
+  function isSeen(number: number): boolean {
+    const ends = seen[number] as Set<string>;
+    if (ends.has(endOf(harness, false)) || ends.has(endOf(harness, mayFail(harness)))) return true;
+    ends.add(endOf(harness, mayFail(harness)));
+    return false;
+  }
+
+  return {
+    calls,
+    async tell(at, fate) {
+      const from = places.findLastIndex((place) => place.calls <= at);
+      const place = places[from] as Checkpoint;
+      // A single-step scenario may change state that snapshots do not cover, so it gets a new harness.
+      if (scenario.length === 1) harness = await begun();
+      else place.back();
+      harness.fates.plan(at - place.calls, fate);
+      try {
+        let run: unknown = place.run;
+        for (let number = from; number < scenario.length && typeof run === 'string'; number += 1) {
+          run = await (scenario[number] as Part)(harness, run);
+          if (number < scenario.length - 1 && isSeen(number)) break;
+        }
+      } catch (error) {
+        if (only) console.log(harness.logged, error, harness.memory.items());
+        throw new Error(`${harness.fates.met()}: ${error instanceof Error ? error.message : error}`);
+      }
+    },
+  };
+}
+
+/** Identifies a step's end by its state, provider writes and failed functions. Slack is not covered. */
+function endOf(harness: Harness, lenient: boolean): string {
+  if (harness.slack.calls.length > 0) throw new Error('a story in parts posts no card');
+  const died = harness.logged.filter(({ message }) => / died$/.test(message)).length;
+  const sent = harness.provider.writes.map(({ method, name }) => `${method} ${name}`);
+  return `${canonical(harness)} ${sent.join()} ${died} ${lenient}`;
+}
