@@ -44,7 +44,7 @@ describe('an unreadable message', () => {
     expect(errors).toEqual([
       {
         level: 'error',
-        message: 'cannot parse the queue message',
+        message: 'a message cannot be read',
         fields: {
           messageId: 'm-7',
           queue: 'control',
@@ -84,7 +84,7 @@ describe('a job that fails', () => {
     const { batchItemFailures } = await job({ Records: [recordOf({ queue: 'lines', message: line, at: 0 }, 1, 'm-1')] } as SQSEvent, {} as Context);
     expect(batchItemFailures).toHaveLength(1);
     expect(harness.logged).toMatchObject([
-      { level: 'error', message: 'job failed; the message will be retried', fields: { run: 'r-1', line: 'a', why: 'the store said [REDACTED]' } },
+      { level: 'error', message: 'a job failed; the message will be retried', fields: { run: 'r-1', line: 'a', why: 'the store said [REDACTED]' } },
     ]);
   });
 

@@ -54,7 +54,7 @@ export function queueJob<M extends object, W extends LoggingPorts>({
       const retrySeconds = redeliverySeconds(error, record, visibilitySeconds(ports));
       const fields = { ...messageFields(record, parsed), ...errorFields(error, ports), retrySeconds };
       (ports?.log ?? log())[error instanceof RetryLater ? 'warn' : 'error'](
-        parsed ? 'job failed; the message will be retried' : 'cannot parse the queue message',
+        parsed ? 'a job failed; the message will be retried' : 'a message cannot be read',
         fields,
       );
       if (retrySeconds !== undefined) await handBack(record, retrySeconds);

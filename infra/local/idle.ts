@@ -15,7 +15,7 @@ export interface IdleOptions {
 
 export interface ActivitySources {
   readonly functions: Pick<FunctionHost, 'running'>;
-  readonly machines: Pick<Machines, 'moving'>;
+  readonly machines: Pick<Machines, 'active'>;
   readonly builds: Pick<Builds, 'running'>;
   readonly mappings: Pick<Mappings, 'fed'>;
   readonly emulators: { readonly dataPlane: Pick<DataPlane, 'depths' | 'nextDue'> };

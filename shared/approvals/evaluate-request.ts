@@ -5,7 +5,7 @@ import type { Policy } from '../model/config/policy.ts';
 import type { ReportedDecision } from '../model/run/report.ts';
 import { approvalRequestOf, type Run } from '../model/run/run.ts';
 import { policyOf } from '../policy/policy.ts';
-import type { Ports } from '../runtime/ports.ts';
+import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { consumeDecisions, markDecisionIgnored, readDecisions } from '../store/approvals/decision.ts';
 import { loadPolicy } from '../store/repositories/load-policy.ts';
 import { logEvent } from '../store/runs/run-log.ts';
@@ -26,7 +26,11 @@ export const reportedDecisions = (decisions: readonly Decision[]): ReportedDecis
  * Evaluates the run's decisions against the currently eligible approvers. Logs each ignored decision once.
  * @param policy the default branch's policy, if already loaded.
  */
-export async function evaluateApprovalRequest(ports: Ports, run: Run, policy?: Policy): Promise<DecisionOutcome> {
+export async function evaluateApprovalRequest(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  run: Run,
+  policy?: Policy,
+): Promise<DecisionOutcome> {
   const question = { ...approvalRequestOf(run), run: run.id };
   const recordedDecisions = await readDecisions(ports.table, question);
   const decisions = ports.codeHost.unverified ? breakGlassDecisions(recordedDecisions) : recordedDecisions;
@@ -54,19 +58,24 @@ function breakGlassDecisions(recordedDecisions: readonly Decision[]): Decision[]
 }
 
 /** Explains to a user why their decision does not count, or returns undefined if it does. Stores nothing. */
-export async function whyIgnored(ports: Ports, run: Run, decision: Decision): Promise<Problem | undefined> {
+export async function whyIgnored(ports: Pick<Ports, 'codeHost' | 'stack' | 'log' | 'timing'>, run: Run, decision: Decision): Promise<Problem | undefined> {
   const policy = await loadPolicyIfValid(ports, run);
   if (!policy) return { code: 'POLICY_INVALID', message: 'Your decision was recorded, but no decision counts until the policy file is fixed.' };
   const first = await findIgnoreReason(ports, policy, run, decision);
   return first && { code: first.code, message: `Your decision was recorded but does not count. ${first.why}` };
 }
 
-async function findIgnoreReason(ports: Ports, policy: Policy, run: Run, decision: Decision): Promise<DecisionOutcome['ignored'][number] | undefined> {
+async function findIgnoreReason(
+  ports: Pick<Ports, 'codeHost' | 'stack'>,
+  policy: Policy,
+  run: Run,
+  decision: Decision,
+): Promise<DecisionOutcome['ignored'][number] | undefined> {
   return evaluateDecisions([decision], await loadEligibleApprovers(ports, policy, run, [decision.person])).ignored[0];
 }
 
 /** Marks an ineligible decision as ignored, so a valid one can replace it. Returns whether it is ignored. */
-export async function markIfIgnored(ports: Ports, run: Run, decision: Decision): Promise<boolean> {
+export async function markIfIgnored(ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>, run: Run, decision: Decision): Promise<boolean> {
   const policy = await loadPolicyIfValid(ports, run);
   const found = policy && (await findIgnoreReason(ports, policy, run, decision));
   if (found) await markDecisionIgnored(ports, { ...approvalRequestOf(run), run: run.id }, decision, ports.redactor.mask(found.why));
@@ -74,7 +83,7 @@ export async function markIfIgnored(ports: Ports, run: Run, decision: Decision):
 }
 
 /** An invalid policy names no approvers, so the request stays open until the policy is fixed. */
-async function loadPolicyIfValid(ports: Ports, run: Run): Promise<Policy | undefined> {
+async function loadPolicyIfValid(ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>, run: Run): Promise<Policy | undefined> {
   try {
     return await loadPolicy(ports, run.repository);
   } catch (error) {
@@ -89,7 +98,7 @@ async function loadPolicyIfValid(ports: Ports, run: Run): Promise<Policy | undef
  * Locks decisions against withdrawal just before the run acts on them (P7).
  * @throws RetryLater if one changed since it was read.
  */
-export async function lockCountedDecisions(ports: Ports, run: Run, counted: readonly Decision[]): Promise<readonly Decision[]> {
+export async function lockCountedDecisions(ports: Pick<Ports, 'table' | 'ids'>, run: Run, counted: readonly Decision[]): Promise<readonly Decision[]> {
   if (await consumeDecisions(ports, { ...approvalRequestOf(run), run: run.id }, counted, run.step?.attempt ?? 0)) return counted;
   throw new RetryLater(`a decision on run ${run.id} was withdrawn during the approval check`, 0);
 }

@@ -28,7 +28,7 @@ interface RefusedRemoval {
  * If the policy is invalid, lines recorded as protected are refused and others may be removed, so one bad commit cannot keep every preview
  * alive. Code host errors are thrown and retried.
  */
-export async function removalGate(ports: Ports, run: Run, ledger: readonly LedgerLine[]): Promise<RemovalGate> {
+export async function removalGate(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run, ledger: readonly LedgerLine[]): Promise<RemovalGate> {
   const held = ledger.filter((line) => line.entries.length > 0);
   if (held.length === 0 && run.protects === undefined) return { is: 'free' };
   const known = await loadPolicyIfValid(ports, run);
@@ -50,7 +50,7 @@ function gateWithoutPolicy(run: Run, held: readonly LedgerLine[]): RemovalGate {
   };
 }
 
-async function loadPolicyIfValid(ports: Ports, run: Run): Promise<Pick<ProtectedRemoval, 'policy' | 'text'> | undefined> {
+async function loadPolicyIfValid(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<Pick<ProtectedRemoval, 'policy' | 'text'> | undefined> {
   try {
     const text = await fetchPolicyText(ports, run.repository);
     return { policy: parsePolicyText(ports, text), ...(text === undefined ? {} : { text }) };

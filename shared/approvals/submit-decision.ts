@@ -2,7 +2,7 @@ import { LockkeeperError } from '../errors/error.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Run } from '../model/run/run.ts';
 import { formatUtc } from '../render/text/labels.ts';
-import type { BasePorts } from '../runtime/ports.ts';
+import type { Ports } from '../runtime/ports.ts';
 import type { ApprovalRequest } from '../store/approvals/approval-request.ts';
 import { recordDecision } from '../store/approvals/decision.ts';
 import { queueStep } from '../store/runs/phase.ts';
@@ -15,7 +15,7 @@ import { logEvent } from '../store/runs/run-log.ts';
  * @returns the user's stored decision.
  */
 export async function submitDecision(
-  ports: BasePorts,
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   run: Run,
   question: Pick<ApprovalRequest, 'digest' | 'q'>,
   answer: Pick<Decision, 'verdict' | 'person' | 'told'> & Partial<Pick<Decision, 'at'>>,

@@ -9,7 +9,7 @@ import type { Phase } from '../model/phase/phase.ts';
 import { isIdle, isRollingBack, phaseTraits } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import { equal } from '../ports/condition.ts';
-import type { BasePorts } from '../runtime/ports.ts';
+import type { BasePorts, Ports } from '../runtime/ports.ts';
 import { longestCrashLoop } from '../runtime/wait-limits.ts';
 import { deleteRunSecrets } from '../store/runs/delete-secrets.ts';
 import { completeLine, queueStep, readOpenWork } from '../store/runs/phase.ts';
@@ -91,12 +91,12 @@ export async function stopRun(ports: BasePorts, run: Run, problem: Problem): Pro
 }
 
 /** Queues a crashed step again, until its deadline. After that, only a finishing line or the schedule wakes the run. */
-async function retryStep(ports: BasePorts, run: Run): Promise<void> {
+async function retryStep(ports: Pick<Ports, 'queues' | 'clock' | 'log'>, run: Run): Promise<void> {
   if (ports.clock.now() - (run.stopping?.since ?? Date.parse(run.startedAt)) <= longestCrashLoop) return queueStep(ports, run);
   ports.log.error('a control step keeps crashing and is left to the schedule', { run: run.id, phase: run.phase });
 }
 
-async function phaseAfterCrash(ports: BasePorts, run: Run): Promise<Phase> {
+async function phaseAfterCrash(ports: Pick<Ports, 'table'>, run: Run): Promise<Phase> {
   const again = run.stopping?.cause === 'died' && run.stopping.phase === run.phase;
   if (run.phase === 'settling') return 'done';
   if (run.phase === 'preparing') return again ? (run.gated ? 'settling' : 'done') : 'preparing';
@@ -105,14 +105,14 @@ async function phaseAfterCrash(ports: BasePorts, run: Run): Promise<Phase> {
   return drained && (isRollingBack(run) || again) ? 'settling' : run.phase;
 }
 
-async function handleDeadEvent(ports: BasePorts, id: string): Promise<void> {
+async function handleDeadEvent(ports: Pick<Ports, 'table' | 'ids' | 'log'>, id: string): Promise<void> {
   ports.log.error('inbound event was dead-lettered', { intake: id });
   // Keep the event for GitHub's redelivery, but hide it from the sweep, which would only repeat the crash.
   await write(ports, runKey(id), { set: { status: 'died' }, remove: ['since'] }, equal('status', 'recorded'));
 }
 
 /** The user is not notified. The approval request stays open, so they can click again. */
-async function handleDeadClick(ports: BasePorts, id: string): Promise<void> {
+async function handleDeadClick(ports: Pick<Ports, 'table' | 'ids' | 'log'>, id: string): Promise<void> {
   ports.log.error('Slack click was dead-lettered', { delivery: id });
   await closeClick(ports, id, 'died');
 }

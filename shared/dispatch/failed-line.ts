@@ -6,7 +6,7 @@ import type { Run } from '../model/run/run.ts';
 import { appliesPlan, isRemoval } from '../model/run/run-kind.ts';
 import type { LineResult, RunLine } from '../model/run/run-line.ts';
 import { all, lacks, present } from '../ports/condition.ts';
-import type { BasePorts } from '../runtime/ports.ts';
+import type { Ports } from '../runtime/ports.ts';
 import { runKey } from '../table/keys.ts';
 import { write } from '../table/write.ts';
 
@@ -25,7 +25,7 @@ const stopsTheRun = (run: Run, result: LineResult): boolean =>
   run.phase === 'applying' && appliesPlan(run.kind) && (result.status === 'failed' || result.status === 'blocked');
 
 /** Idempotent, and repeated on redelivery in case a crash interrupted it. */
-export async function stopIfFailed(ports: BasePorts, run: Run, line: string, result: LineResult): Promise<void> {
+export async function stopIfFailed(ports: Pick<Ports, 'table' | 'ids' | 'log'>, run: Run, line: string, result: LineResult): Promise<void> {
   if (run.stopping || !stopsTheRun(run, result)) return;
   const stopping = { cause: 'failed', round: run.round, ...(result.problem ? { problem: result.problem } : {}) };
   await write(ports, runKey(run.id), { set: { stopping } }, all(present, lacks('stopping')));

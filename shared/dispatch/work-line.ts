@@ -14,7 +14,7 @@ import type { JobOutcome, LineResult, Requeue, RunLine } from '../model/run/run-
 import { ResponseLost } from '../ports/table.ts';
 import { maskedResult } from '../reporting/report/mask-lines.ts';
 import { maskProblem } from '../runtime/line-call.ts';
-import type { WorkerPorts } from '../runtime/ports.ts';
+import type { BasePorts, Ports, WorkerPorts } from '../runtime/ports.ts';
 import { overdueLine } from '../runtime/wait-limits.ts';
 import { ParentBusy } from '../store/lease/parent-lock.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
@@ -24,7 +24,7 @@ import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../s
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
-const longestDelay = ({ timing }: WorkerPorts, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
+const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
 
 /**
  * Runs one line job (P1). Drops messages of another round or phase, and only repeats the completion step for a finished line. Reads the run
@@ -50,7 +50,7 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
 const isSameWork = (at: { round: number; phase: string }, message: LineMessage): boolean => at.round === message.round && at.phase === message.phase;
 
 /** Returns the claimed or already finished line, or undefined if it is now in another round or phase. */
-async function claim(ports: WorkerPorts, line: RunLine): Promise<RunLine | undefined> {
+async function claim(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>, line: RunLine): Promise<RunLine | undefined> {
   const outcome = await claimLine(ports, line);
   if (outcome === 'moved') {
     const now = await readRunLine(ports.table, line.run, line.spec.id);
@@ -61,7 +61,7 @@ async function claim(ports: WorkerPorts, line: RunLine): Promise<RunLine | undef
   return outcome.claimed;
 }
 
-async function stopAndComplete(ports: WorkerPorts, run: Run, line: RunLine, result: LineResult): Promise<void> {
+async function stopAndComplete(ports: Pick<Ports, 'table' | 'queues' | 'ids' | 'log'>, run: Run, line: RunLine, result: LineResult): Promise<void> {
   await stopIfFailed(ports, run, line.spec.id, result);
   await completeLine(ports, run, line);
 }
@@ -92,7 +92,7 @@ async function work(ports: WorkerPorts, run: Run, line: RunLine): Promise<Storab
 }
 
 /** Converts an error to a failed result or a requeue. @throws RetryLater for conflicts and store errors. */
-function outcomeOfError(ports: WorkerPorts, run: Run, line: RunLine, error: unknown): JobOutcome {
+function outcomeOfError(ports: Pick<Ports, 'redactor' | 'clock' | 'log'>, run: Run, line: RunLine, error: unknown): JobOutcome {
   if (error instanceof RetryLater) throw error;
   if (error instanceof ParentBusy) return parentBusy(ports, run, line, error);
   if (error instanceof LedgerConflict) throw new RetryLater(error.message, 1);
@@ -110,7 +110,7 @@ const lockPollSeconds = 2;
 const longestWaitForParent = 10 * 60_000;
 
 /** Requeues the line while another line holds its parent lock, up to the limit. */
-function parentBusy(ports: WorkerPorts, run: Run, line: RunLine, { holder }: ParentBusy): JobOutcome {
+function parentBusy(ports: Pick<Ports, 'clock'>, run: Run, line: RunLine, { holder }: ParentBusy): JobOutcome {
   const since = line.pollingSince ?? ports.clock.now();
   if (ports.clock.now() - since <= longestWaitForParent) return { later: lockPollSeconds, pollingSince: since };
   const message = `Line ${line.spec.id} waited ${longestWaitForParent / 60_000} minutes for the lock on its parent object, last held by ${holder}.`;
@@ -118,7 +118,7 @@ function parentBusy(ports: WorkerPorts, run: Run, line: RunLine, { holder }: Par
 }
 
 /** The provider's requested retry delay. */
-function secondsUntil(ports: WorkerPorts, problem: Problem): number {
+function secondsUntil(ports: Pick<Ports, 'clock'>, problem: Problem): number {
   const at = problem.details?.['at'];
   return typeof at === 'number' ? Math.ceil((at - ports.clock.now()) / 1000) : 5;
 }
@@ -129,7 +129,7 @@ const nothing = { changes: [], outputs: {} } as const;
  * Requeues the job with a delay and releases its claim. A pause longer than a third of the lease ends an apply's round (P3). Plans, rollbacks
  * and removals cannot resume, so they wait across several messages, up to their deadline.
  */
-async function requeue(ports: WorkerPorts, run: Run, line: RunLine, outcome: Requeue): Promise<void> {
+async function requeue(ports: BasePorts & Pick<Ports, 'redactor' | 'registry'>, run: Run, line: RunLine, outcome: Requeue): Promise<void> {
   const now = ports.clock.now();
   const deferredSince = line.deferredSince ?? now;
   const waited = now - deferredSince;
@@ -160,14 +160,14 @@ async function requeue(ports: WorkerPorts, run: Run, line: RunLine, outcome: Req
 const isResumable = (run: Run): boolean => run.phase === 'applying' && appliesPlan(run.kind);
 
 /** An apply pauses and resumes later. Other work fails. */
-function longPauseResult(ports: WorkerPorts, run: Run, seconds: number): LineResult {
+function longPauseResult(ports: Pick<Ports, 'clock'>, run: Run, seconds: number): LineResult {
   if (isResumable(run)) return { ...nothing, status: 'waiting', waitingFor: 'provider', resumeAt: ports.clock.now() + seconds * 1000 };
   const message = `The provider asks for a pause of ${seconds} s, which ends after the line's deadline.`;
   return { ...nothing, status: failedStatus(run), problem: { code: 'PROVIDER_AGAIN', message, hint: 'Run `lockkeeper retry` after the pause.' } };
 }
 
 /** Saves the result, stops the run on failure, then completes the line. After a crash, redelivery repeats the last two steps. */
-async function finish(ports: WorkerPorts, run: Run, line: RunLine, outcome: { result: LineResult; sealed?: string }): Promise<void> {
+async function finish(ports: BasePorts & Pick<Ports, 'redactor'>, run: Run, line: RunLine, outcome: { result: LineResult; sealed?: string }): Promise<void> {
   const result = masked(ports, limitDeployWait(run, outcome.result, ports.clock.now()));
   const change = { ...outcome, result };
   const saved = isPlanning(run) ? await savePlannedLine(ports, line, change) : await saveLine(ports, line, change);
@@ -180,7 +180,7 @@ async function finish(ports: WorkerPorts, run: Run, line: RunLine, outcome: { re
  * cannot be read again.
  */
 function encryptedOutputsOf(
-  ports: WorkerPorts,
+  ports: Pick<Ports, 'redactor' | 'seen'>,
   secrets: RunSecrets,
   line: RunLine,
   needed: Extract<JobOutcome, { result: LineResult }>['secret'],
@@ -191,7 +191,7 @@ function encryptedOutputsOf(
 }
 
 /** Masks a result for storage and drops effects whose names contain a secret. Sensitive outputs were already removed. */
-function masked(ports: WorkerPorts, result: LineResult): LineResult {
+function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult {
   const { effects, seen } = result;
   const named = {
     ...(effects ? { effects: withoutSecretNames(ports, effects) } : {}),

@@ -6,7 +6,7 @@ import type { Op } from '../model/op/op.ts';
 import type { Run } from '../model/run/run.ts';
 import type { RunLine } from '../model/run/run-line.ts';
 import type { SecretSet } from '../secrets/secret-set.ts';
-import type { WorkerPorts } from './ports.ts';
+import type { Ports, WorkerPorts } from './ports.ts';
 
 export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'commit' | 'pullRequest'>): ReleaseContext => ({
   environment: run.environment,
@@ -17,21 +17,22 @@ export const contextOf = (run: Pick<Run, 'environment' | 'scope' | 'branch' | 'c
 });
 
 /** Finds a line's op. The plan was validated, so a missing op means that Lockkeeper's version changed after the run was prepared. */
-export function opOf(ports: WorkerPorts, at: { adapter: string; op: string }): Op {
+export function opOf(ports: Pick<Ports, 'registry'>, at: { adapter: string; op: string }): Op {
   const op = ports.registry.find(at.adapter, at.op);
   if (op) return op;
   throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `This version of Lockkeeper has no op ${at.adapter}.${at.op}.` });
 }
 
 /** Whether a line is a Terraform, OpenTofu or Pulumi stack. */
-export const isStack = (ports: WorkerPorts, at: { adapter: string; op: string }): boolean => ports.registry.find(at.adapter, at.op)?.stack !== undefined;
+export const isStack = (ports: Pick<Ports, 'registry'>, at: { adapter: string; op: string }): boolean =>
+  ports.registry.find(at.adapter, at.op)?.stack !== undefined;
 
 /** The adapter's credentials plus any that the provider block names. */
 export const credentialsOf = (op: Op, provider: ProviderBlock): readonly CredentialSpec[] => [...op.credentials, ...(op.credentialsFor?.(provider) ?? [])];
 
 /** Binds a line's op to its credentials, its provider's ids and the job's deadline. */
 export async function bindLineOp(
-  ports: WorkerPorts,
+  ports: Pick<Ports, 'registry' | 'bindOp'>,
   run: Run,
   line: Pick<RunLine, 'spec'>,
   secrets: SecretSet,

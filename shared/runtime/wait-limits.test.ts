@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { timing } from '../../test/aws/deployed-bench.ts';
+import { timing } from '../../test/aws/deployed-harness.ts';
 import type { PortFault } from '../../test/support/faults/injector.ts';
 import { configureApprovers, runAwaitingApproval, wake, writeDecision } from '../../test/support/harness/approvals.ts';
 import { deliverUntil } from '../../test/support/harness/deliver-until.ts';

@@ -37,4 +37,4 @@ export async function cleanUpEndedRun(ports: Ports, run: Run): Promise<void> {
 }
 
 /** A provider's rate limit has ended, or a failed destroy is due for retry. */
-const isResumeDue = (ports: Ports, run: Run): boolean => run.resumeAt !== undefined && run.resumeAt <= ports.clock.now();
+const isResumeDue = (ports: Pick<Ports, 'clock'>, run: Run): boolean => run.resumeAt !== undefined && run.resumeAt <= ports.clock.now();

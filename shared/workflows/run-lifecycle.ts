@@ -119,7 +119,7 @@ async function endCrashedPrepare(ports: Ports, run: Run): Promise<void> {
 }
 
 /** A stale plan is replanned unless a line or an awaited event also failed (P7). */
-async function isStaleWithoutFailure(ports: Ports, run: Run): Promise<boolean> {
+async function isStaleWithoutFailure(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
   const status = roundStatus(run, await readLinesOfRound(ports.table, run));
   // mutation-point: phase.failure-beats-stale
   return (await isStale(ports, run)) && status !== 'failed' && status !== 'superseded';

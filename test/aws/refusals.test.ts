@@ -5,7 +5,7 @@ import type { Ports } from '../../shared/runtime/ports.ts';
 import type { PortFault } from '../support/faults/injector.ts';
 import { createHarness, type Harness } from '../support/harness/harness.ts';
 import { type Jobs, recordOf } from '../support/harness/poller.ts';
-import { awsError, drain, jobsOf, timing } from './deployed-bench.ts';
+import { awsError, drain, jobsOf, timing } from './deployed-harness.ts';
 
 const canary = 'canary-in-a-refusal-4711';
 const denial = awsRequestError('calling AWS', awsError('AccessDeniedException', `the role is not authorized ${canary}`));

@@ -17,7 +17,7 @@ import { linesOf } from '../performance/bench/domain/runs.ts';
 import { simulatedWaits } from '../performance/bench/domain/simulated-time.ts';
 import { createHarness, type Harness } from '../support/harness/harness.ts';
 import { manualClock } from '../support/ports/manual-clock.ts';
-import { awsError, drain, jobsOf, timing } from './deployed-bench.ts';
+import { awsError, drain, jobsOf, timing } from './deployed-harness.ts';
 
 const throttle = awsError('ThrottlingException', 'Throughput exceeded');
 

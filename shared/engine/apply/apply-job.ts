@@ -11,7 +11,7 @@ import { leaves } from '../../plan/resolve.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
 import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
@@ -94,7 +94,7 @@ async function oneTimeResult(job: ApplyContext, outcome: LineResult | 'moved'): 
 }
 
 /** Skips a line that has not started when the round ends. Reports any failed input, because a failure takes precedence over a stale plan (P7). */
-export async function skipInStaleRound(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
+export async function skipInStaleRound(ports: Pick<Ports, 'table'>, run: Run, line: RunLine): Promise<JobOutcome> {
   const problem = await findFailedEvent(ports, run, line);
   return { result: { ...emptyResult, status: 'skipped', ...(problem ? { problem } : {}) } };
 }
@@ -103,7 +103,7 @@ export async function skipInStaleRound(ports: WorkerPorts, run: Run, line: RunLi
  * Whether an earlier attempt in this run started a create. That create was approved and must finish even in a stale round; otherwise the next
  * approval request would include a resource that is already being created (P7).
  */
-async function hasPendingCreate(ports: WorkerPorts, run: Run, line: RunLine): Promise<boolean> {
+async function hasPendingCreate(ports: Pick<Ports, 'table'>, run: Run, line: RunLine): Promise<boolean> {
   if (line.attempt < 2) return false;
   const ledger = await readLedgerLine(ports.table, runScope(run), line.spec.id);
   return ledger?.entries.some((entry) => isIntent(entry) && entry.run === run.id) === true;
@@ -111,7 +111,7 @@ async function hasPendingCreate(ports: WorkerPorts, run: Run, line: RunLine): Pr
 
 /** Reads the ledger line created when the run was prepared, and recreates it if it is missing. */
 export async function ensureLedgerLine(
-  ports: WorkerPorts,
+  ports: Pick<Ports, 'table' | 'ids' | 'timing'>,
   run: Run,
   line: RunLine,
   scope: string,

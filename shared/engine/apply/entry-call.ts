@@ -2,12 +2,12 @@ import type { Entry } from '../../model/ledger/entry.ts';
 import type { WriteGuard } from '../../model/op/bind.ts';
 import type { Run } from '../../model/run/run.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
 import type { LedgerContext } from './intents.ts';
 
 /** Binds ops to the provider block and account recorded in a ledger entry, so no plan file is needed. */
-export function entryCalls(ports: WorkerPorts, run: Run, line: string, secrets: SecretSet, guard: WriteGuard): LedgerContext['callOf'] {
+export function entryCalls(ports: Pick<Ports, 'registry' | 'bindOp'>, run: Run, line: string, secrets: SecretSet, guard: WriteGuard): LedgerContext['callOf'] {
   return async (entry: Entry) => {
     const op = opOf(ports, entry);
     const bound = ports.bindOp(op, { line, credentials: secrets.credentials, provider: entry.provider, context: contextOf(run), guard });

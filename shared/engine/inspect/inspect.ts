@@ -9,7 +9,7 @@ import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from 
 import type { Run } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
 import { revealListedValues } from '../values/reveal.ts';
@@ -222,7 +222,7 @@ export function redeployMark({ op, line, call, ledger }: InspectContext, { ident
  * A resource's fingerprint and the time it was observed. The hash of a kept value does not cover its content, so when a line switches to
  * `keep`, the last written fingerprint is preserved to recognize our value later.
  */
-function observedState({ keys, clock }: WorkerPorts, observed: LiveResource, before: Entry | undefined): Partial<Entry> {
+function observedState({ keys, clock }: Pick<Ports, 'keys' | 'clock'>, observed: LiveResource, before: Entry | undefined): Partial<Entry> {
   const cleanAt = new Date(clock.now()).toISOString();
   const found = fingerprint(keys.fingerprint, observed.hash);
   if (!observed.kept) return { fingerprint: found, cleanAt };

@@ -1,6 +1,6 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { BasePorts, WorkerPorts } from '../../runtime/ports.ts';
 import { type Claim, isAbandoned, readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
@@ -25,7 +25,11 @@ interface OwnershipQuery {
 }
 
 /** Finds a resource's owner from this line's entry, or else from the claim. Reads the claimant's ledger line to detect abandoned claims and renames. */
-export async function readOwnership(ports: WorkerPorts, query: OwnershipQuery, identity: Identity): Promise<OwnershipState> {
+export async function readOwnership(
+  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  query: OwnershipQuery,
+  identity: Identity,
+): Promise<OwnershipState> {
   const entry = entryOf(query.ledger, identity);
   if (entry?.takenFrom !== undefined) return ownershipDuringTransfer(ports, query, identity, entry);
   if (entry) return { entry, owner: { by: 'us' } };
@@ -37,7 +41,7 @@ export async function readOwnership(ports: WorkerPorts, query: OwnershipQuery, i
   return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
 }
 
-async function ownershipInScope(ports: WorkerPorts, query: OwnershipQuery, identity: Identity, claim: Claim): Promise<OwnershipState> {
+async function ownershipInScope(ports: Pick<WorkerPorts, 'table'>, query: OwnershipQuery, identity: Identity, claim: Claim): Promise<OwnershipState> {
   if (claim.line === query.line) return { entry: undefined, owner: { by: 'us' } };
   const stillThere = await readRunLine(ports.table, query.run, claim.line);
   if (stillThere) return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
@@ -47,13 +51,18 @@ async function ownershipInScope(ports: WorkerPorts, query: OwnershipQuery, ident
   return { entry: { ...entry, takenFrom: from.line }, owner: { by: 'us' }, inherited: { from, claim } };
 }
 
-async function ownershipInPredecessor(ports: WorkerPorts, identity: Identity, claim: Claim): Promise<OwnershipState> {
+async function ownershipInPredecessor(ports: Pick<WorkerPorts, 'table'>, identity: Identity, claim: Claim): Promise<OwnershipState> {
   const entry = entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity);
   return entry ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
 }
 
 /** Handles a transfer interrupted by a crash. The transfer is unfinished while the old line still has the entry. */
-async function ownershipDuringTransfer(ports: WorkerPorts, query: OwnershipQuery, identity: Identity, entry: Entry): Promise<OwnershipState> {
+async function ownershipDuringTransfer(
+  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  query: OwnershipQuery,
+  identity: Identity,
+  entry: Entry,
+): Promise<OwnershipState> {
   const claim = await readClaim(ports, identity);
   const from = await readLedgerLine(ports.table, query.scope, entry.takenFrom as string);
   const due = claim?.scope === query.scope && from !== undefined && entryOf(from, identity) !== undefined;

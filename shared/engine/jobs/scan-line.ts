@@ -3,7 +3,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineActivity, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { all, equal, lacks } from '../../ports/condition.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { BasePorts, WorkerPorts } from '../../runtime/ports.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { lineKey } from '../../table/keys.ts';
@@ -24,7 +24,7 @@ export async function runScanJob(ports: WorkerPorts, run: Run, line: RunLine, se
 }
 
 /** A stack scan spans several jobs, so the first one stores its observation in the run line. @throws RetryLater if another job stored one first. */
-async function initialScopeActivity(ports: WorkerPorts, run: Run, line: RunLine): Promise<LineActivity> {
+async function initialScopeActivity(ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>, run: Run, line: RunLine): Promise<LineActivity> {
   if (line.quiet) return line.quiet;
   const now = await readScopeActivity(ports, run, line);
   const noted = await write(ports, lineKey(run.id, line.spec.id), { set: { quiet: now } }, all(equal('round', line.round), lacks('quiet'), lacks('result')));
@@ -33,7 +33,7 @@ async function initialScopeActivity(ports: WorkerPorts, run: Run, line: RunLine)
 }
 
 /** Returns whether the scope is idle, and a marker that changes with each lease grant or ledger write. Extends the lease by the allowed clock skew. */
-async function readScopeActivity(ports: WorkerPorts, run: Run, { spec }: RunLine): Promise<LineActivity> {
+async function readScopeActivity(ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>, run: Run, { spec }: RunLine): Promise<LineActivity> {
   const scope = runScope(run);
   const lease = await readLease(ports, scope);
   const ledger = await readLedgerLine(ports.table, scope, spec.id);

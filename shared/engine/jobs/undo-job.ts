@@ -6,7 +6,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { deadline } from '../../runtime/deadline.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
@@ -76,7 +76,7 @@ export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, se
 }
 
 /** A resource that the run both created and updated is removed, not restored. */
-async function selectEntries(ports: WorkerPorts, run: Run): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
+async function selectEntries(ports: Pick<Ports, 'table'>, run: Run): Promise<Pick<RestoreContext, 'removes' | 'restores'>> {
   const rollingBack = isRollingBack(run);
   const head = rollingBack ? await readHead(ports.table, runScope(run)) : undefined;
   const [removes, updated] = rollingBack ? [createdByRun(run.id, head), restoredByRollback(run, head)] : [removalFilter(run), restoredByUndo(run)];
@@ -107,7 +107,7 @@ export const removalFilter = ({ kind, options }: Pick<Run, 'kind' | 'options'>):
 const noOutputs: GivenOutputs = new Map();
 
 /** Stops a removal that no longer matches the approval, and marks the run for replanning (P7). */
-async function markStale(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
+async function markStale(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run, line: RunLine): Promise<JobOutcome> {
   await recordStale(ports, run, line.spec.id, 'drift');
   return planStale(`The removal of line ${line.spec.id} no longer matches what was approved.`);
 }
@@ -116,7 +116,7 @@ async function markStale(ports: WorkerPorts, run: Run, line: RunLine): Promise<J
  * Consumes a removed step's confirmation, which would otherwise apply to a future scope with the same name. A retry after a crash finds the
  * line empty and repeats this.
  */
-async function consumeConfirmation(ports: WorkerPorts, run: Run, line: string, { adapter, op }: LedgerLine): Promise<void> {
+async function consumeConfirmation(ports: Pick<Ports, 'registry' | 'table' | 'ids'>, run: Run, line: string, { adapter, op }: LedgerLine): Promise<void> {
   if (!ports.registry.find(adapter, op)?.manual) return;
   const confirmation = await readOverride(ports.table, runScope(run), 'confirm', line);
   if (confirmation) await consumeOverride(ports, runScope(run), run.id, confirmation);

@@ -4,13 +4,13 @@ import { isScan } from '../../model/run/run-kind.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import type { DependencyState } from '../values/inputs.ts';
 import { promotedBy } from './with-redeploys.ts';
 
 /** Makes each promotion depend on the lines that write into its deployment, except those that depend on it. */
-export function orderPromotions(ports: WorkerPorts, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
+export function orderPromotions(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
   const needsOf = new Map(lines.map(({ spec }) => [spec.id, spec.needs]));
   return lines.map((line) => {
     const writers = promotedBy(ports, run, line.spec, lines).map(({ spec }) => spec.id);
@@ -28,7 +28,7 @@ function reachable(from: string, needsOf: ReadonlyMap<string, readonly string[]>
 }
 
 /** Tells a promotion being planned that a new build is coming, so that one approval covers the writes and the promotion. */
-export function withPlannedRedeploy(ports: WorkerPorts, run: Run, spec: LineSpec, needs: DependencyState, call: OpCall): OpCall {
+export function withPlannedRedeploy(ports: Pick<Ports, 'registry'>, run: Run, spec: LineSpec, needs: DependencyState, call: OpCall): OpCall {
   const writers = needs.state === 'ready' && !isScan(run.kind) ? promotedBy(ports, run, spec, needs.lines) : [];
   return writers.some(({ result }) => result?.status !== 'unchanged') ? { ...call, redeployPlanned: true } : call;
 }

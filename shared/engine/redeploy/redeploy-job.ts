@@ -10,7 +10,7 @@ import { runScope } from '../../model/run/run-scope.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
 import { type Deadline, deadline } from '../../runtime/deadline.ts';
 import { bindLineOp } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil, pauseProvider } from '../../runtime/provider-pause.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -109,7 +109,7 @@ const retryDelaySeconds = 5;
 const maxRetryMs = 2 * 60_000;
 
 /** Retrying after a lost response is safe, because the next attempt checks for a deployment first. */
-async function afterError(ports: WorkerPorts, line: RunLine, { problem }: LockkeeperError): Promise<JobOutcome> {
+async function afterError(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, line: RunLine, { problem }: LockkeeperError): Promise<JobOutcome> {
   if (problem.code === 'PROVIDER_AGAIN') {
     const at = problem.details?.['at'];
     const until = typeof at === 'number' ? at : ports.clock.now() + retryDelaySeconds * 1000;

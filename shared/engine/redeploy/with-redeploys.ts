@@ -3,18 +3,18 @@ import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { contextOf, opOf } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { type Batch, batchesOf, type RedeployNode } from './batches.ts';
 
 /** A line's redeploy group; undefined if it needs no redeploy. */
-export const groupOf = (ports: WorkerPorts, run: Run, spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>): string | undefined =>
+export const groupOf = (ports: Pick<Ports, 'registry'>, run: Run, spec: Pick<LineSpec, 'adapter' | 'op' | 'params'>): string | undefined =>
   opOf(ports, spec).redeploy?.group(spec.params, contextOf(run));
 
 export const sameProvider = (a: LineSpec, b: LineSpec): boolean => a.adapter === b.adapter && JSON.stringify(a.provider) === JSON.stringify(b.provider);
 
 /** Those of `lines` that write into the deployment which `spec` promotes. */
-export function promotedBy<L extends { readonly spec: LineSpec }>(ports: WorkerPorts, run: Run, spec: LineSpec, lines: readonly L[]): L[] {
+export function promotedBy<L extends { readonly spec: LineSpec }>(ports: Pick<Ports, 'registry'>, run: Run, spec: LineSpec, lines: readonly L[]): L[] {
   const { promotes } = opOf(ports, spec);
   return promotes === undefined ? [] : lines.filter((line) => sameProvider(spec, line.spec) && groupOf(ports, run, line.spec) === promotes);
 }
@@ -24,7 +24,7 @@ export function promotedBy<L extends { readonly spec: LineSpec }>(ports: WorkerP
  * Groups use the unresolved provider block, so that retries compute the same jobs even if the provider is unavailable. Two names for one
  * project give two groups, and the second redeploy finds the first one's deployment.
  */
-export function withRedeploys(ports: WorkerPorts, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
+export function withRedeploys(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly PhaseLine[]): readonly PhaseLine[] {
   const nodes = lines.map((line) => toRedeployNode(ports, run, line, lines));
   const batches = batchesOf(nodes);
   if (batches.length === 0) return lines;
@@ -40,7 +40,7 @@ export function withRedeploys(ports: WorkerPorts, run: Run, lines: readonly Phas
   return [...planned, ...redeploys];
 }
 
-function toRedeployNode(ports: WorkerPorts, run: Run, { spec }: PhaseLine, lines: readonly PhaseLine[]): RedeployNode {
+function toRedeployNode(ports: Pick<Ports, 'registry'>, run: Run, { spec }: PhaseLine, lines: readonly PhaseLine[]): RedeployNode {
   const group = groupOf(ports, run, spec);
   const awaits = outputsIn(spec.params).flatMap(({ line, output }) => {
     const producer = lines.find((one) => one.spec.id === line)?.spec;
@@ -57,7 +57,7 @@ function toRedeployNode(ports: WorkerPorts, run: Run, { spec }: PhaseLine, lines
 }
 
 /** The job has no `needs`: it deploys whatever the ledger marks as due, even if some lines failed. */
-function redeployOf(ports: WorkerPorts, run: Run, batch: Batch, { adapter, op, params, provider, account }: LineSpec, order: number): PhaseLine {
+function redeployOf(ports: Pick<Ports, 'registry'>, run: Run, batch: Batch, { adapter, op, params, provider, account }: LineSpec, order: number): PhaseLine {
   const redeploy = { group: groupOf(ports, run, { adapter, op, params }) as string, lines: batch.lines };
   const spec = { id: batch.id, order, adapter, op, params: {}, provider, needs: [], dependants: [], redeploy, ...(account ? { account } : {}) };
   return { spec, after: batch.after };

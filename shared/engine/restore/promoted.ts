@@ -2,7 +2,7 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { EntryFilter } from './selection.ts';
 
@@ -17,7 +17,7 @@ export interface Spared {
 export const staysPromoted = 'it stays live with the values it was built with; promote the staged rebuild, or apply the reverted plan';
 
 /** Keeps a run that restores from deleting what the live deployment may use. */
-export async function spareLiveResources(ports: WorkerPorts, run: Run, line: LedgerLine, removes: EntryFilter): Promise<Spared> {
+export async function spareLiveResources(ports: Pick<Ports, 'registry' | 'table'>, run: Run, line: LedgerLine, removes: EntryFilter): Promise<Spared> {
   const restoring = run.options.restore === true || run.rollback === 'restore';
   if (!restoring || run.environment === 'preview' || !line.entries.some(removes)) return { removes, kept: [] };
   const ledger = await readLedger(ports.table, runScope(run));
@@ -35,7 +35,7 @@ const isPromotedSince = ({ updatedBy, foretells, previous }: Entry, created: Ent
   updatedBy === created.run ? foretells === undefined : previous === undefined || previous.fence > created.fence;
 
 /** The lines that deployed values depend on, directly or not. */
-function buildInputs({ registry }: WorkerPorts, ledger: readonly LedgerLine[]): ReadonlySet<string> {
+function buildInputs({ registry }: Pick<Ports, 'registry'>, ledger: readonly LedgerLine[]): ReadonlySet<string> {
   const needsOf = new Map(ledger.map(({ line, needs }) => [line, needs]));
   const inputs = new Set(ledger.filter(({ adapter, op }) => registry.find(adapter, op)?.redeploy).flatMap(({ needs }) => needs));
   for (const line of inputs) for (const needed of needsOf.get(line) ?? []) inputs.add(needed);

@@ -6,7 +6,7 @@ import type { StackOutput, ToolWork } from '../../model/iac/tool-work.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LineResult, LineSpec } from '../../model/run/run-line.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { registerOutput } from '../values/encrypted-outputs.ts';
 
 /** A stack's outputs prepared for storage, and the names of those that cannot be passed on. */
@@ -25,7 +25,12 @@ const maxOutputCharacters = 64 * 1024;
  * Prepares a line's declared outputs for storage. Outputs that are marked sensitive or contain a secret become null, and their values are
  * returned separately if the line has dependents. Registers marked outputs for masking.
  */
-export function storeStackOutputs(ports: WorkerPorts, op: Op, line: LineSpec, found: Readonly<Record<string, StackOutput>>): StoredStackOutputs {
+export function storeStackOutputs(
+  ports: Pick<Ports, 'redactor' | 'seen'>,
+  op: Op,
+  line: LineSpec,
+  found: Readonly<Record<string, StackOutput>>,
+): StoredStackOutputs {
   const names = Object.keys(declaredOutputs(op, line.params));
   for (const [name, { value, sensitive }] of Object.entries(found)) {
     if (!sensitive || value === null) continue;

@@ -9,7 +9,7 @@ import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import { outputsIn, splitReference } from '../../plan/references.ts';
 import { leaves, type OutputSource, resolveParams } from '../../plan/resolve.ts';
 import { opOf } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import { decryptLineOutputs } from './encrypted-outputs.ts';
 import type { RunSecrets } from './run-secrets.ts';
@@ -33,7 +33,7 @@ const successStatuses: ReadonlySet<string> = new Set(['applied', 'unchanged', 'c
  * Reads a line's dependencies in this phase with strong consistency and decides whether it can proceed.
  * @throws RetryLater if a dependency has not finished yet.
  */
-export async function readDependencies(ports: WorkerPorts, run: Run, line: RunLine, acceptedStatuses = successStatuses): Promise<DependencyState> {
+export async function readDependencies(ports: Pick<Ports, 'table'>, run: Run, line: RunLine, acceptedStatuses = successStatuses): Promise<DependencyState> {
   const lines = await Promise.all([...line.spec.needs, ...(line.spec.awaits ?? [])].map((id) => readRunLine(ports.table, run.id, id)));
   const found = lines.filter((needed) => needed !== undefined);
   const waiting = found.find((needed) => needed.result?.status === 'waiting');
@@ -67,7 +67,7 @@ export async function readDependencies(ports: WorkerPorts, run: Run, line: RunLi
 }
 
 /** Finds a failed external event that would have provided one of the line's inputs. */
-export async function findFailedEvent(ports: WorkerPorts, run: Run, { spec }: RunLine): Promise<Problem | undefined> {
+export async function findFailedEvent(ports: Pick<Ports, 'table'>, run: Run, { spec }: RunLine): Promise<Problem | undefined> {
   for (const { line, output } of outputsIn(spec.params)) {
     const producer = await readRunLine(ports.table, run.id, line);
     const by = producer?.spec.redeployedBy;
@@ -86,7 +86,13 @@ export function findFailedInput(params: ResolvedParams, needed: readonly LineDep
 }
 
 /** Resolves a line's parameters from its dependencies' outputs and the run's secrets. Strings that interpolate a secret are also masked as a whole. */
-export function resolveLine(ports: WorkerPorts, run: Run, line: RunLine, needed: readonly LineDependency[], secrets: RunSecrets): ResolvedParams {
+export function resolveLine(
+  ports: Pick<Ports, 'redactor' | 'registry'>,
+  run: Run,
+  line: RunLine,
+  needed: readonly LineDependency[],
+  secrets: RunSecrets,
+): ResolvedParams {
   const outputs = new Map(needed.map((one) => [one.spec.id, decryptOutputs(ports, secrets, one)]));
   const params = resolveParams(line.spec.params, {
     output: (id, name) =>
@@ -106,7 +112,7 @@ export function resolveLine(ports: WorkerPorts, run: Run, line: RunLine, needed:
 }
 
 /** Describes one output of a finished line. During planning, a once-only output is pending if the line would still create something. */
-function sourceOf(ports: WorkerPorts, run: Run, line: LineDependency | undefined, output: string, value: Scalar | undefined): OutputSource {
+function sourceOf(ports: Pick<Ports, 'registry'>, run: Run, line: LineDependency | undefined, output: string, value: Scalar | undefined): OutputSource {
   if (!line) return { value, sensitive: false };
   const spec = declaredOutputs(opOf(ports, line.spec), line.spec.params)[output];
   // `storeOutputs` also stores null for an unmarked output that contains a secret.
@@ -121,7 +127,7 @@ function sourceOf(ports: WorkerPorts, run: Run, line: LineDependency | undefined
 const stored = ({ result, redeploy }: LineDependency): LineResult['outputs'] => ({ ...result?.outputs, ...redeploy?.result?.outputs });
 
 /** All outputs of a finished line and its redeploy, with sensitive values decrypted. */
-function decryptOutputs(ports: WorkerPorts, secrets: RunSecrets, { redeploy, ...line }: LineDependency): Record<string, Scalar> {
+function decryptOutputs(ports: Pick<Ports, 'redactor'>, secrets: RunSecrets, { redeploy, ...line }: LineDependency): Record<string, Scalar> {
   if (redeploy) return { ...decryptOutputs(ports, secrets, line), ...decryptOutputs(ports, secrets, redeploy) };
   const result = line.result as LineResult;
   const known = Object.entries(result.outputs).filter((entry): entry is [string, Scalar] => entry[1] !== null);

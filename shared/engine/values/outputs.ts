@@ -3,7 +3,7 @@ import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 
 /** `secret`: values to encrypt before storing. `withheld`: outputs that are not marked sensitive but contain a known secret. */
 export interface StoredOutputs {
@@ -13,7 +13,7 @@ export interface StoredOutputs {
 }
 
 /** Prepares outputs for storage. Sensitive outputs become null, and their values are returned separately if the line has dependents. */
-export function storeOutputs(ports: WorkerPorts, line: LineSpec, op: Op, outputs: Outputs): StoredOutputs {
+export function storeOutputs(ports: Pick<Ports, 'redactor'>, line: LineSpec, op: Op, outputs: Outputs): StoredOutputs {
   const declared = declaredOutputs(op, line.params);
   const isMarked = (name: string) => declared[name]?.sensitive === true || declared[name]?.once === true;
   const isSensitive = (name: string) => isMarked(name) || ports.redactor.contains(String(outputs[name]));

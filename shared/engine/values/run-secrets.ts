@@ -1,6 +1,6 @@
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { deriveRunKey, type EncryptionKey, freshSalt } from '../../secrets/keys.ts';
 import { decryptSecretSet, type SecretSet } from '../../secrets/secret-set.ts';
 import { runSecretsKey } from '../../table/keys.ts';
@@ -28,7 +28,7 @@ export async function decryptRunSecrets({ table, keys, redactor }: Pick<WorkerPo
  * loads only its dependencies' outputs, to avoid quadratic reads.
  * @throws LockkeeperError SEAL_UNREADABLE
  */
-export async function decryptSecretsAndOutputs(ports: WorkerPorts, run: Run, lines: readonly RunLine[]): Promise<RunSecrets> {
+export async function decryptSecretsAndOutputs(ports: Pick<Ports, 'redactor' | 'keys' | 'table'>, run: Run, lines: readonly RunLine[]): Promise<RunSecrets> {
   const secrets = await decryptRunSecrets(ports, run);
   for (const line of lines) decryptLineOutputs(ports, secrets, line);
   return secrets;

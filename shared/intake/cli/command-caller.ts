@@ -11,7 +11,10 @@ import { recordRepository } from '../../store/repositories/known-repository.ts';
  * Looks up the repository on GitHub, because the CLI knows only its name.
  * @throws LockkeeperError NOT_FOUND, POLICY_DENIED if it is not on the allow-list, or CODE_HOST and PROVIDER_* if GitHub fails.
  */
-export async function resolveCommandRepository(ports: Ports, { repository: requested }: CommandRecord): Promise<Repository> {
+export async function resolveCommandRepository(
+  ports: Pick<Ports, 'codeHost' | 'serves' | 'table' | 'ids'>,
+  { repository: requested }: CommandRecord,
+): Promise<Repository> {
   const repository = await ports.codeHost.repository({ ...requested, defaultBranch: '' });
   const fullName = `${requested.owner}/${requested.name}`;
   if (!repository)

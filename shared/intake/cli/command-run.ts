@@ -15,7 +15,7 @@ type RunCommand = CommandRecord & { readonly intent: RunKind };
  * Builds the run for a CLI command: resolves the plan and scope, and checks that the commit is pushed.
  * @throws LockkeeperError PLAN_MISSING, COMMIT_NOT_PUSHED, NOT_FOUND, POLICY_DENIED, USAGE.
  */
-export async function buildCommandRun(ports: Ports, repository: Repository, policy: Policy, command: RunCommand): Promise<NewRun> {
+export async function buildCommandRun(ports: Pick<Ports, 'codeHost'>, repository: Repository, policy: Policy, command: RunCommand): Promise<NewRun> {
   const plan = requirePlanAt(policy, command.path);
   const target =
     command.pullRequest === undefined ? await onBranch(ports, repository, command) : await onPullRequest(ports, repository, command, command.pullRequest);
@@ -50,7 +50,7 @@ const needsNoCommit: ReadonlySet<RunKind> = new Set<RunKind>(['destroy', 'prune'
 
 type RunTarget = Pick<NewRun, 'intent' | 'branch'> & { readonly pullRequest?: number };
 
-async function onBranch(ports: Ports, repository: Repository, { intent, branch, commit }: RunCommand): Promise<RunTarget> {
+async function onBranch(ports: Pick<Ports, 'codeHost'>, repository: Repository, { intent, branch, commit }: RunCommand): Promise<RunTarget> {
   if (needsNoCommit.has(intent)) return { intent, branch };
   const tip = await ports.codeHost.branchTip(repository, branch);
   await assertPushed(ports, repository, commit, tip, `branch ${quoted(branch)}`);
@@ -58,7 +58,7 @@ async function onBranch(ports: Ports, repository: Repository, { intent, branch, 
 }
 
 /** An apply follows the pull request like a webhook run: only the head is applied, and resources are destroyed if it has since closed (P6). */
-async function onPullRequest(ports: Ports, repository: Repository, { intent, commit }: RunCommand, number: number): Promise<RunTarget> {
+async function onPullRequest(ports: Pick<Ports, 'codeHost'>, repository: Repository, { intent, commit }: RunCommand, number: number): Promise<RunTarget> {
   const pull = await ports.codeHost.pullRequest(repository, number);
   const label = `pull request #${number}`;
   if (!pull) throw new LockkeeperError({ code: 'NOT_FOUND', message: `There is no ${label} in ${repository.owner}/${repository.name}.`, hint: 'Check --pr.' });
@@ -78,7 +78,7 @@ async function onPullRequest(ports: Ports, repository: Repository, { intent, com
 }
 
 /** Requires the commit to be on the branch. Existence is not enough, because GitHub also serves commits from forks under the parent repository. */
-async function assertPushed(ports: Ports, repository: Repository, commit: string, tip: string | undefined, where: string): Promise<void> {
+async function assertPushed(ports: Pick<Ports, 'codeHost'>, repository: Repository, commit: string, tip: string | undefined, where: string): Promise<void> {
   if (tip === commit) return;
   if (tip !== undefined && (await ports.codeHost.ancestry(repository, commit, tip)) === 'behind') return;
   const message = `Commit ${commit.slice(0, 7)} is not on ${where} of ${repository.owner}/${repository.name}.`;

@@ -12,7 +12,7 @@ import { requirePlanAt } from './command-run.ts';
  * @throws LockkeeperError PLAN_MISSING, NOT_FOUND.
  */
 export async function startCommandScan(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
   repository: Repository,
   policy: Policy,
   { id, path, environment, only, person }: CommandRecord,

@@ -10,7 +10,7 @@ import { isRemoval } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { equal } from '../../ports/condition.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { Actor } from '../../store/overrides/override.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -94,7 +94,13 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
 }
 
 /** Resumes the run waiting on a manual step, even if its pull request is closed or its branch is deleted. */
-async function confirmManualStep(ports: Ports, repository: Repository, policy: Policy, command: CommandRecord, line: string): Promise<string> {
+async function confirmManualStep(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  repository: Repository,
+  policy: Policy,
+  command: CommandRecord,
+  line: string,
+): Promise<string> {
   const where = await buildCommandRun(ports, repository, policy, { ...command, intent: 'destroy' });
   const { id, person, receivedAt } = command;
   return confirmLine(ports, runScope(where), line, { by: actorOf(person), start: id, at: receivedAt });
@@ -102,7 +108,7 @@ async function confirmManualStep(ports: Ports, repository: Repository, policy: P
 
 /** Requires an approver in a protected environment, and write access elsewhere. */
 async function changeFreeze(
-  ports: Ports,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
   repository: Repository,
   policy: Policy,
   { id, environment, person, receivedAt, freeze }: CommandRecord,
@@ -119,7 +125,7 @@ async function changeFreeze(
 }
 
 /** Authorizes removal of protected resources before the run is created. The run still requires approval. */
-async function authorizeRunRemoval(ports: Ports, policy: Policy, run: NewRun, by: Actor): Promise<void> {
+async function authorizeRunRemoval(ports: Pick<Ports, 'codeHost' | 'stack' | 'table'>, policy: Policy, run: NewRun, by: Actor): Promise<void> {
   if (run.intent === 'prune' && !run.options.confirmed) return;
   await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
 }

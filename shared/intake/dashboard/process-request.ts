@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { refuseDashboardRequest } from '../../reporting/dashboard/finish-request.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
@@ -48,7 +48,11 @@ async function authorizeAndStart(ports: Ports, request: DashboardRequest, sk: st
 }
 
 /** Rethrows transient errors so that the message is retried. After the deadline, a GitHub failure refuses the request instead. */
-async function withRetryDeadline(ports: Ports, request: DashboardRequest, attempt: () => Promise<Problem | undefined>): Promise<Problem | undefined> {
+async function withRetryDeadline(
+  ports: Pick<Ports, 'clock'>,
+  request: DashboardRequest,
+  attempt: () => Promise<Problem | undefined>,
+): Promise<Problem | undefined> {
   try {
     return await attempt();
   } catch (error) {
@@ -62,14 +66,20 @@ async function withRetryDeadline(ports: Ports, request: DashboardRequest, attemp
 const isInternalFailure = ({ code }: Problem): boolean => code === 'INTERNAL' || code === 'STORE_UNREACHABLE';
 
 /** Fetches the repository again, because its name or default branch may have changed. */
-async function repositoryOf(ports: Ports, id: string): Promise<Repository | undefined> {
+async function repositoryOf(ports: Pick<Ports, 'codeHost' | 'serves' | 'table'>, id: string): Promise<Repository | undefined> {
   const known = issueItemOf(await ports.table.get(issueKey(id)))?.repository;
   const found = known && (await ports.codeHost.repository(known));
   return found?.id === id && ports.serves(found) ? found : undefined;
 }
 
 /** Handles the rescan checkbox: scans every row, and every default-branch environment that has no row yet. */
-async function rescanAll(ports: Ports, request: DashboardRequest, sk: string, repository: Repository, login: string): Promise<Problem | undefined> {
+async function rescanAll(
+  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  request: DashboardRequest,
+  sk: string,
+  repository: Repository,
+  login: string,
+): Promise<Problem | undefined> {
   const refused = await checkWriteAccess(ports, repository, login);
   if (refused) return refused;
   const commit = await ports.codeHost.defaultTip(repository);
@@ -80,7 +90,10 @@ async function rescanAll(ports: Ports, request: DashboardRequest, sk: string, re
   return undefined;
 }
 
-async function scanTargets(ports: Ports, repository: Repository): Promise<readonly Pick<NewScan, 'plan' | 'environment'>[]> {
+async function scanTargets(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'timing'>,
+  repository: Repository,
+): Promise<readonly Pick<NewScan, 'plan' | 'environment'>[]> {
   const { plans } = await loadPolicy(ports, repository);
   const rows = await readRows(ports.table, repository.id);
   return plans.flatMap(({ name, path, events }) => {

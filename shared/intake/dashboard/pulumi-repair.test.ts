@@ -14,25 +14,25 @@ const policyOf = (environment: object): string => `{drift: {enabled: true}, stac
 
 let scans = 0;
 
-async function scanned({ bench }: PulumiHarness): Promise<void> {
-  bench.clock.advance(60_000);
-  const commit = bench.code.tips.get('main') as string;
+async function scanned({ harness }: PulumiHarness): Promise<void> {
+  harness.clock.advance(60_000);
+  const commit = harness.code.tips.get('main') as string;
   const scan = { by: 'schedule', slot: `pulumi slot ${++scans}` } as const;
-  await startScan(bench.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
-  await bench.quiet();
+  await startScan(harness.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
+  await harness.quiet();
 }
 
 async function released(): Promise<PulumiHarness> {
   const self = createPulumiHarness({}, 'deployed');
-  enableDashboard(self.bench, policyOf(self.environment));
-  self.bench.code.people.set('mona', 'write');
+  enableDashboard(self.harness, policyOf(self.environment));
+  self.harness.code.people.set('mona', 'write');
   self.program('one', 'net', program);
-  await pushed(self.bench, 'one', [pulumiLine('net')]);
+  await pushed(self.harness, 'one', [pulumiLine('net')]);
   expect(Object.keys(self.backend().world())).toEqual(['a', 'b']);
   return self;
 }
 
-const row = ({ bench }: PulumiHarness): Row | undefined => rowsNow(bench).find(({ line }) => line === 'net');
+const row = ({ harness }: PulumiHarness): Row | undefined => rowsNow(harness).find(({ line }) => line === 'net');
 const state = (self: PulumiHarness): string | undefined => {
   const found = row(self);
   return found && rowState(found);
@@ -48,9 +48,9 @@ test('a scan finds changed and deleted resources, a repair restores them, and a 
   await scanned(self);
   expect(state(self)).toBe('drift');
   expect(row(self)?.drift).toMatchObject({ counts: { changed: 1, gone: 1 } });
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
-  expect(requestsNow(self.bench)).toMatchObject([{ box: 'repair', line: 'net', state: 'done' }]);
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
+  expect(requestsNow(self.harness)).toMatchObject([{ box: 'repair', line: 'net', state: 'done' }]);
   expect(self.backend().world()).toMatchObject({ a: { size: 1 }, b: { size: 1 } });
   expect(self.calls.findLast((call) => call.startsWith('up'))).toContain('--refresh');
   expect(state(self)).toBe('in-sync');
@@ -64,8 +64,8 @@ test('a repair is refused if the drift changed after the scan (R2.21)', async ()
   await scanned(self);
   const before = row(self)?.drift?.digest;
   self.edit('a', { size: 9 });
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
   expect(self.backend().world()).toMatchObject({ a: { size: 9 } });
   expect(state(self)).toBe('drift');
   expect(row(self)?.drift?.digest).not.toBe(before);
@@ -81,19 +81,19 @@ test('an attribute that drifted and changed in the commit is pending, and one re
   const { pending, drift } = row(self) ?? {};
   expect(pending?.changes.map(({ change }) => change.label)).toEqual(['urn:pulumi:dev::shop::aws:s3/bucket:Bucket::a']);
   expect(drift).toMatchObject({ counts: { gone: 1 } });
-  await edited(self.bench, 'mona', selecting('apply'));
-  await self.bench.quiet();
+  await edited(self.harness, 'mona', selecting('apply'));
+  await self.harness.quiet();
   expect(self.backend().world()).toMatchObject({ a: { size: 2 }, b: { size: 1 } });
   expect(state(self)).toBe('in-sync');
 });
 
 /** Advances the default branch without sending a webhook. */
-function merged({ bench, environment, program: writes }: PulumiHarness, commit: string, written: object): void {
-  bench.code.history.push(commitOf(commit));
-  bench.code.tips.set('main', commitOf(commit));
-  bench.code.commit(commitOf(commit), planPath, planOf([pulumiLine('net')], { environments: ['staging'] }));
+function merged({ harness, environment, program: writes }: PulumiHarness, commit: string, written: object): void {
+  harness.code.history.push(commitOf(commit));
+  harness.code.tips.set('main', commitOf(commit));
+  harness.code.commit(commitOf(commit), planPath, planOf([pulumiLine('net')], { environments: ['staging'] }));
   writes(commit, 'net', written);
-  setPolicy(bench, policyOf(environment));
+  setPolicy(harness, policyOf(environment));
 }
 
 test('drift in a masked secret is detected without revealing it (R2.15)', async () => {
@@ -103,9 +103,9 @@ test('drift in a masked secret is detected without revealing it (R2.15)', async 
   await scanned(self);
   expect(state(self)).toBe('drift');
   expect(row(self)?.drift).toMatchObject({ counts: { changed: 1 } });
-  expect(bodyNow(self.bench)).not.toContain('CANARY');
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
+  expect(bodyNow(self.harness)).not.toContain('CANARY');
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
   expect(state(self)).toBe('in-sync');
   expect(self.backend().world()['b']).toEqual(b);
 });

@@ -14,20 +14,20 @@ const plan = (things: object = { a: '1', b: '2' }) => [stackLine('net', things),
 let scans = 0;
 
 /** Runs a full scan. */
-async function scanned({ bench }: StackHarness): Promise<string> {
-  bench.clock.advance(60_000);
-  const commit = bench.code.tips.get('main') as string;
+async function scanned({ harness }: StackHarness): Promise<string> {
+  harness.clock.advance(60_000);
+  const commit = harness.code.tips.get('main') as string;
   const scan = { by: 'schedule', slot: `stack slot ${++scans}` } as const;
-  const id = await startScan(bench.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
-  await bench.quiet();
+  const id = await startScan(harness.world(), { repository, plan: { name: 'main', path: 'release.plan.yaml' }, environment: 'staging', commit, scan });
+  await harness.quiet();
   return String(id);
 }
 
 async function released(policy = watched): Promise<StackHarness> {
   const self = createStackHarness({}, 'deployed');
-  enableDashboard(self.bench, policy);
-  self.bench.code.people.set('mona', 'write').set('sam', 'read');
-  await pushed(self.bench, 'one', plan());
+  enableDashboard(self.harness, policy);
+  self.harness.code.people.set('mona', 'write').set('sam', 'read');
+  await pushed(self.harness, 'one', plan());
   expect([...self.state().live]).toEqual([
     ['thing.a', '1'],
     ['thing.b', '2'],
@@ -35,18 +35,18 @@ async function released(policy = watched): Promise<StackHarness> {
   return self;
 }
 
-const rows = ({ bench }: StackHarness): Record<string, Row> => Object.fromEntries(rowsNow(bench).map((row) => [row.line ?? 'plan', row]));
+const rows = ({ harness }: StackHarness): Record<string, Row> => Object.fromEntries(rowsNow(harness).map((row) => [row.line ?? 'plan', row]));
 const states = (self: StackHarness): Record<string, string> => Object.fromEntries(Object.entries(rows(self)).map(([name, row]) => [name, rowState(row)]));
-const documents = ({ bench }: StackHarness): ReadDocument[] =>
-  bench.bucket
+const documents = ({ harness }: StackHarness): ReadDocument[] =>
+  harness.bucket
     .keys()
     .filter((key) => key.startsWith('drift/'))
-    .map((key) => JSON.parse(bench.bucket.bodies(key).at(-1) ?? '') as ReadDocument);
+    .map((key) => JSON.parse(harness.bucket.bodies(key).at(-1) ?? '') as ReadDocument);
 
 test('a stack gets its own row with the first release (R2.25)', async () => {
   const self = await released();
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
-  expect(bodyNow(self.bench)).toContain('**stack `net` of `main` in `staging`**');
+  expect(bodyNow(self.harness)).toContain('**stack `net` of `main` in `staging`**');
 });
 
 test('a scan finds drift and a repair brings the stack back in sync (R2.17, R2.24)', async () => {
@@ -55,21 +55,21 @@ test('a scan finds drift and a repair brings the stack back in sync (R2.17, R2.2
   await scanned(self);
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'drift' });
   expect(rows(self)['net']?.drift).toMatchObject({ counts: { changed: 1 }, resources: [{ line: 'net', label: 'thing.a', kind: 'changed' }] });
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
   expect(self.state().live.get('thing.a')).toBe('1');
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
   expect(rows(self)['net']?.repaired).toMatchObject({ by: 'mona' });
-  expect(requestsNow(self.bench)).toMatchObject([{ box: 'repair', line: 'net', state: 'done' }]);
-  expect(boxesNow(self.bench).filter(({ ticked }) => ticked)).toEqual([]);
+  expect(requestsNow(self.harness)).toMatchObject([{ box: 'repair', line: 'net', state: 'done' }]);
+  expect(boxesNow(self.harness).filter(({ ticked }) => ticked)).toEqual([]);
 });
 
 /** Advances the default branch without sending a webhook. */
-function merged({ bench }: StackHarness, commit: string, changes: readonly object[], policy = watched): void {
-  bench.code.history.push(commitOf(commit));
-  bench.code.tips.set('main', commitOf(commit));
-  bench.code.commit(commitOf(commit), planPath, planOf(changes, { environments: ['staging'] }));
-  setPolicy(bench, policy);
+function merged({ harness }: StackHarness, commit: string, changes: readonly object[], policy = watched): void {
+  harness.code.history.push(commitOf(commit));
+  harness.code.tips.set('main', commitOf(commit));
+  harness.code.commit(commitOf(commit), planPath, planOf(changes, { environments: ['staging'] }));
+  setPolicy(harness, policy);
 }
 
 test('one checkbox covers the pending changes and drift of a stack (R2.16, R2.18, R2.25)', async () => {
@@ -82,13 +82,13 @@ test('one checkbox covers the pending changes and drift of a stack (R2.16, R2.18
   expect(pending).toMatchObject({ counts: { update: 1 }, changes: [{ change: { label: 'thing.b' } }] });
   expect(drift).toMatchObject({ resources: [{ label: 'thing.a' }] });
   expect(drift?.digest).toBeUndefined();
-  expect(boxesNow(self.bench).map(({ marker }) => [marker.box, marker.line])).toEqual([
+  expect(boxesNow(self.harness).map(({ marker }) => [marker.box, marker.line])).toEqual([
     ['rescan', undefined],
     ['apply', 'net'],
   ]);
-  expect(bodyNow(self.bench)).toContain('applies the whole stack and repairs 1 drifted resource');
-  await edited(self.bench, 'mona', selecting('apply'));
-  await self.bench.quiet();
+  expect(bodyNow(self.harness)).toContain('applies the whole stack and repairs 1 drifted resource');
+  await edited(self.harness, 'mona', selecting('apply'));
+  await self.harness.quiet();
   expect([...self.state().live]).toEqual([
     ['thing.a', '1'],
     ['thing.b', '3'],
@@ -99,34 +99,34 @@ test('one checkbox covers the pending changes and drift of a stack (R2.16, R2.18
 test('requests for a stack and for the other lines do not affect each other', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
-  self.bench.provider.edit('x', 'by hand');
+  self.harness.provider.edit('x', 'by hand');
   await scanned(self);
   expect(states(self)).toEqual({ plan: 'drift', net: 'drift' });
-  await edited(self.bench, 'mona', (body) => body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair [^\r\n]*line="net")/, '- [x] $1'));
-  await self.bench.quiet();
-  expect([self.state().live.get('thing.a'), self.bench.provider.names()]).toEqual(['1', ['x=by hand']]);
+  await edited(self.harness, 'mona', (body) => body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair [^\r\n]*line="net")/, '- [x] $1'));
+  await self.harness.quiet();
+  expect([self.state().live.get('thing.a'), self.harness.provider.names()]).toEqual(['1', ['x=by hand']]);
   expect(states(self)).toEqual({ plan: 'drift', net: 'in-sync' });
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
-  expect(self.bench.provider.names()).toEqual(['x=1']);
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
+  expect(self.harness.provider.names()).toEqual(['x=1']);
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'in-sync' });
 });
 
 test('a request for a dependent line reads stack outputs without applying the stack (R2.25)', async () => {
   const self = createStackHarness({}, 'deployed');
-  enableDashboard(self.bench, watched);
-  self.bench.code.people.set('mona', 'write').set('sam', 'read');
+  enableDashboard(self.harness, watched);
+  self.harness.code.people.set('mona', 'write').set('sam', 'read');
   const taking = [stackLine('net', { a: '1', b: '2' }, { outputs: ['a'] }), { id: 'app', things: { x: { from: 'net.a' }, y: '1' } }];
-  await pushed(self.bench, 'one', taking);
+  await pushed(self.harness, 'one', taking);
   self.state().live.set('thing.b', 'by hand');
-  self.bench.provider.edit('y', 'by hand');
+  self.harness.provider.edit('y', 'by hand');
   await scanned(self);
   expect(states(self)).toEqual({ plan: 'drift', net: 'drift' });
-  await edited(self.bench, 'mona', (body) => body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair (?![^\r\n]*line=)[^\r\n]*)/, '- [x] $1'));
-  await self.bench.quiet();
-  expect([self.state().live.get('thing.b'), self.bench.provider.names().sort()]).toEqual(['by hand', ['x=1', 'y=1']]);
+  await edited(self.harness, 'mona', (body) => body.replace(/- \[ \] ([^\r\n]*<!-- lockkeeper:repair (?![^\r\n]*line=)[^\r\n]*)/, '- [x] $1'));
+  await self.harness.quiet();
+  expect([self.state().live.get('thing.b'), self.harness.provider.names().sort()]).toEqual(['by hand', ['x=1', 'y=1']]);
   expect(states(self)).toEqual({ plan: 'in-sync', net: 'drift' });
-  expect(requestsNow(self.bench)).toMatchObject([{ box: 'repair', state: 'done' }]);
+  expect(requestsNow(self.harness)).toMatchObject([{ box: 'repair', state: 'done' }]);
 });
 
 test('a stale repair changes nothing, refreshes the row and notifies the requester once (R2.21)', async () => {
@@ -135,13 +135,13 @@ test('a stale repair changes nothing, refreshes the row and notifies the request
   await scanned(self);
   const before = rows(self)['net']?.drift?.digest;
   self.state().live.set('thing.a', 'by somebody else');
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
   expect(self.state().live.get('thing.a')).toBe('by somebody else');
   expect(rows(self)['net']?.drift?.digest).toMatch(/^[0-9a-f]{64}$/);
   expect(rows(self)['net']?.drift?.digest).not.toBe(before);
   expect(
-    [...self.bench.code.comments.values()].filter((body) => body.includes('@mona') && body.includes('TICK_STALE') && body.includes('**net**')),
+    [...self.harness.code.comments.values()].filter((body) => body.includes('@mona') && body.includes('TICK_STALE') && body.includes('**net**')),
   ).toHaveLength(1);
 });
 
@@ -151,10 +151,10 @@ test('a repair succeeds as a no-op if the drift is already gone (R2.23)', async 
   await scanned(self);
   self.state().live.set('thing.a', '1');
   const jobs = self.jobs().length;
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
   expect(self.jobs().slice(jobs)).toEqual(['plan']);
-  expect([...self.bench.code.comments.values()].join()).toContain('DRIFT_GONE');
+  expect([...self.harness.code.comments.values()].join()).toContain('DRIFT_GONE');
   expect(states(self)['net']).toBe('in-sync');
 });
 
@@ -163,10 +163,10 @@ test('a failed drift check fails the requested run without changes (R2.22)', asy
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
   self.instead = () => failedPlan();
-  await edited(self.bench, 'mona', selecting('repair'));
-  await self.bench.quiet();
+  await edited(self.harness, 'mona', selecting('repair'));
+  await self.harness.quiet();
   expect(self.state().live.get('thing.a')).toBe('by hand');
-  expect(requestsNow(self.bench)).toMatchObject([{ state: 'refused', say: expect.stringMatching(/TOOL_FAILED.*Line net: /) }]);
+  expect(requestsNow(self.harness)).toMatchObject([{ state: 'refused', say: expect.stringMatching(/TOOL_FAILED.*Line net: /) }]);
 });
 
 const failedPlan = (more: Partial<ToolFailure> = {}): ToolOutcome => ({
@@ -183,9 +183,9 @@ test('a scan uses one job, takes no lock or lease, and is not blocked by a held 
   const self = await released();
   self.lock = { who: 'somebody at a terminal' };
   self.state().live.set('thing.a', 'by hand');
-  const jobs = self.bench.runner.began.length;
+  const jobs = self.harness.runner.began.length;
   await scanned(self);
-  const looks = self.bench.runner.began.slice(jobs).map(({ work }) => work);
+  const looks = self.harness.runner.began.slice(jobs).map(({ work }) => work);
   expect(looks.map(({ do: doing, lock, drift }) => [doing, lock, drift])).toEqual([['plan', false, true]]);
   expect(states(self)['net']).toBe('drift');
 });
@@ -201,7 +201,7 @@ test('a failed plan is shown and keeps the earlier findings (R2.9)', async () =>
   self.instead = undefined;
   await scanned(self);
   expect(states(self)['net']).toBe('drift');
-  expect(JSON.stringify([...self.bench.memory.items(), documents(self)])).not.toContain('CANARY');
+  expect(JSON.stringify([...self.harness.memory.items(), documents(self)])).not.toContain('CANARY');
 });
 
 const recorded = {
@@ -234,7 +234,7 @@ test('a failed drift check after a successful plan is counted and keeps the row 
   await scanned(self);
   expect(states(self)['net']).toBe('in-sync');
   expect(rows(self)['net']?.check).toMatchObject({ code: 'TOOL_FAILED', times: 2 });
-  expect(bodyNow(self.bench)).toContain('The last 2 drift checks (since');
+  expect(bodyNow(self.harness)).toContain('The last 2 drift checks (since');
 });
 
 test('the scan document holds the drift records of the tool, grouped by line (R3.1, R3.17)', async () => {
@@ -251,7 +251,7 @@ test('the scan document holds the drift records of the tool, grouped by line (R3
 
 test('drift is reported once until it changes (R2.28)', async () => {
   const self = await released();
-  const news = (): number => [...self.bench.code.comments.values()].filter((body) => body.includes('thing.a')).length;
+  const news = (): number => [...self.harness.code.comments.values()].filter((body) => body.includes('thing.a')).length;
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
   expect(news()).toBe(1);
@@ -268,7 +268,7 @@ test('ignored drift produces no finding, notice or checkbox (R2.2)', async () =>
   self.state().live.set('thing.a', 'by hand');
   await scanned(self);
   expect(states(self)['net']).toBe('in-sync');
-  expect(boxesNow(self.bench).map(({ marker }) => marker.box)).toEqual(['rescan']);
+  expect(boxesNow(self.harness).map(({ marker }) => marker.box)).toEqual(['rescan']);
   self.state().live.set('thing.b', 'by hand');
   await scanned(self);
   expect(rows(self)['net']?.pending).toMatchObject({ changes: [{ change: { label: 'thing.a' } }] });
@@ -277,7 +277,7 @@ test('ignored drift produces no finding, notice or checkbox (R2.2)', async () =>
 test('a scan is discarded if another run overlapped it (R2.8)', async () => {
   const self = await released();
   self.state().live.set('thing.a', 'by hand');
-  const { runner } = self.bench;
+  const { runner } = self.harness;
   const { tool } = runner;
   // Another run starts and finishes between two polls of the tool job.
   runner.tool = async (work, at) => {
@@ -293,10 +293,10 @@ test('a scan is discarded if another run overlapped it (R2.8)', async () => {
 });
 
 /** Simulates another run acquiring and releasing the lease. */
-async function leased({ bench }: StackHarness): Promise<void> {
-  const lease = bench.memory.items().find(({ sk }) => sk === 'LEASE');
+async function leased({ harness }: StackHarness): Promise<void> {
+  const lease = harness.memory.items().find(({ sk }) => sk === 'LEASE');
   if (!lease) throw new Error('there is no lease');
-  await bench.memory.table.write({ pk: lease.pk, sk: lease.sk }, { set: { fence: Number(lease['fence']) + 1 } }, always);
+  await harness.memory.table.write({ pk: lease.pk, sk: lease.sk }, { set: { fence: Number(lease['fence']) + 1 } }, always);
 }
 
 test('removing a stack line deletes its row', async () => {
@@ -308,11 +308,11 @@ test('removing a stack line deletes its row', async () => {
 
 test('no row or drift is stored when scans and the dashboard are off (R2.30)', async () => {
   const self = createStackHarness({}, 'deployed');
-  setPolicy(self.bench, '{stacks: {}}', '{enabled: false}');
-  await pushed(self.bench, 'one', plan());
+  setPolicy(self.harness, '{stacks: {}}', '{enabled: false}');
+  await pushed(self.harness, 'one', plan());
   self.state().live.set('thing.a', 'by hand');
-  await pushed(self.bench, 'two', plan({ a: '1', b: '3' }));
+  await pushed(self.harness, 'two', plan({ a: '1', b: '3' }));
   expect([...self.state().live.values()]).toEqual(['1', '3']);
-  expect(self.bench.memory.items().filter(({ sk }) => /^(?:ROW|DRIFT|TICK)#|^SCAN$/.test(sk))).toEqual([]);
+  expect(self.harness.memory.items().filter(({ sk }) => /^(?:ROW|DRIFT|TICK)#|^SCAN$/.test(sk))).toEqual([]);
   expect(self.jobs()).toEqual(['plan-and-apply', 'plan-and-apply']);
 });

@@ -48,7 +48,11 @@ async function findCheckboxRun(ports: Pick<BasePorts, 'table'>, request: Dashboa
 }
 
 /** Resumes a request that had started or approved a run before a crash. Returns false if there is no such run. */
-export async function resumeDashboardRequest(ports: Ports, request: DashboardRequest, sk: string): Promise<boolean> {
+export async function resumeDashboardRequest(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  request: DashboardRequest,
+  sk: string,
+): Promise<boolean> {
   const { box, by } = request;
   if (box === 'rescan' || !by) return false;
   if (await finishIfDecided(ports, request, by.login)) return true;
@@ -60,7 +64,7 @@ export async function resumeDashboardRequest(ports: Ports, request: DashboardReq
 
 /** Carries out an authorized request: approves a run waiting on the same changes, joins the checkbox's unfinished run, or starts a new one. */
 export async function startRequestedRun(
-  ports: Ports,
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   request: RowRequest,
   sk: string,
   { run, asking, by, expiresAt }: AuthorizedRequest & Pick<RequestedChanges, 'by' | 'expiresAt'>,
@@ -78,14 +82,26 @@ export async function startRequestedRun(
 }
 
 /** Adds the requester to a run. If the run needs approval, its next step records the request as this user's approval. */
-async function attachToRun(ports: Ports, request: RowRequest, sk: string, run: string, login: string): Promise<void> {
+async function attachToRun(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  request: RowRequest,
+  sk: string,
+  run: string,
+  login: string,
+): Promise<void> {
   await recordRequester(ports, run, { login, at: request.at, tick: sk });
   await updateDashboardRequest(ports, request, { state: 'working', started: run });
   await queueStep(ports, { id: run, repository: { id: request.repository } as Run['repository'] });
 }
 
 /** Approves a run that was started elsewhere. The run id is stored on the request first, because after a crash the row may no longer point to that run. */
-async function approveWaitingRun(ports: Ports, request: RowRequest, sk: string, run: Run, login: string): Promise<void> {
+async function approveWaitingRun(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  request: RowRequest,
+  sk: string,
+  run: Run,
+  login: string,
+): Promise<void> {
   await recordRequester(ports, run.id, { login, at: request.at, tick: sk });
   const named = request.started === run.id ? request : await updateDashboardRequest(ports, request, { state: 'asked', started: run.id });
   if (!named) return;
@@ -94,7 +110,7 @@ async function approveWaitingRun(ports: Ports, request: RowRequest, sk: string, 
 }
 
 /** If the request's decision is already stored, wakes the run, finishes the request and returns true. */
-async function finishIfDecided(ports: Ports, request: DashboardRequest, login: string): Promise<boolean> {
+async function finishIfDecided(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, request: DashboardRequest, login: string): Promise<boolean> {
   const run = request.started === undefined ? undefined : await readRun(ports.table, request.started);
   if (!run?.question) return false;
   const decisions = await readDecisions(ports.table, { ...run.question, run: run.id });

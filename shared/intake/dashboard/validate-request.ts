@@ -68,7 +68,11 @@ const runInProgressProblem = ({ id, phase }: Run): Problem => ({
 });
 
 /** Targets the current tip of the default branch. The row may be from an older commit, so the new plan is later compared with it. */
-async function runOf(ports: Ports, { plan, environment }: RowRequest, repository: Repository): Promise<Omit<NewRun, 'options'> | Problem> {
+async function runOf(
+  ports: Pick<Ports, 'codeHost' | 'timing'>,
+  { plan, environment }: RowRequest,
+  repository: Repository,
+): Promise<Omit<NewRun, 'options'> | Problem> {
   const branch = repository.defaultBranch;
   const commit = await ports.codeHost.branchTip(repository, branch);
   const path = (await loadPolicy(ports, repository)).plans.find(({ name }) => name === plan)?.path;
@@ -77,14 +81,18 @@ async function runOf(ports: Ports, { plan, environment }: RowRequest, repository
 }
 
 /** The protected environments that the requested lines change, under the current plan and policy. */
-async function protectedOf(ports: Ports, { digest }: RowRequest, run: Omit<NewRun, 'options'>): Promise<string[]> {
+async function protectedOf(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>,
+  { digest }: RowRequest,
+  run: Omit<NewRun, 'options'>,
+): Promise<string[]> {
   const requested = (await findEffects(ports.objects, digest)).map(({ id }) => id);
   const loaded = await loadPlan(ports, run);
   return protectedEnvironments(ports, run, { ...loaded, lines: withDependencies(loaded.lines, requested) });
 }
 
 /** Whether the run awaits approval for exactly the requested changes. */
-async function awaitsApprovalFor(ports: Ports, { phase, question }: Run, digest: string): Promise<boolean> {
+async function awaitsApprovalFor(ports: Pick<Ports, 'objects'>, { phase, question }: Run, digest: string): Promise<boolean> {
   if (phase !== 'awaiting' || !question) return false;
   const { document } = await findPlanDocument(ports.objects, question.digest);
   return document !== undefined && effectsDigest({ lines: normalizeWrites(document.lines) as typeof document.lines }) === digest;

@@ -9,7 +9,7 @@ import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
 import { refusedCommandText } from '../../render/github/refused-command.ts';
 import { publishNote } from '../../reporting/publish/publish.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { approvalRequestTag } from '../../store/approvals/approval-request.ts';
 import { explainClosedRequestInRun } from '../../store/approvals/closed-request.ts';
 import { accountOf, readDecisions } from '../../store/approvals/decision.ts';
@@ -47,7 +47,7 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
 
 /** A button is valid only for the approval request it was shown with, and only while that request is pending. */
 async function decide(
-  ports: Ports,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
   event: CheckButtonEvent,
   run: Run,
   { verb, digest, question: tag }: Exclude<CheckButton, { verb: 'reconcile' }>,
@@ -67,7 +67,7 @@ async function decide(
 
 /** Detects a repeated click, which needs no reply. */
 async function hasSameDecision(
-  ports: Ports,
+  ports: Pick<Ports, 'table'>,
   { sender }: CheckButtonEvent,
   run: Run,
   { digest, q }: NonNullable<Run['question']>,

@@ -8,7 +8,7 @@ import { hasWriteAccess } from '../../ports/code-host.ts';
 import { renderRefusedCommand } from '../../render/github/refused-command.ts';
 import { formatUtc } from '../../render/text/labels.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { listRequestsForPlan } from '../../store/approvals/approval-request.ts';
 import { findPendingApproval, findPreviousDecision, type PendingApproval } from '../../store/approvals/find-request.ts';
 import { recordGitHubDecision } from '../requests/submit-decision.ts';
@@ -32,7 +32,12 @@ export async function handleDecisionComment(ports: Ports, event: CommentEvent, d
   await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
 }
 
-async function decide(ports: Ports, event: CommentEvent, { verdict, digest }: CommentDecision, repository: Repository): Promise<Problem | undefined> {
+async function decide(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
+  event: CommentEvent,
+  { verdict, digest }: CommentDecision,
+  repository: Repository,
+): Promise<Problem | undefined> {
   const posted = await verifyComment(ports, event, repository, (body) => isDeepStrictEqual(parseDecisionComment(body), { verdict, digest }));
   if (!posted) return undefined;
   const canPush = hasWriteAccess(await ports.codeHost.permission(repository, event.sender.login));
@@ -52,13 +57,13 @@ async function decide(ports: Ports, event: CommentEvent, { verdict, digest }: Co
 const personOf = ({ sender }: CommentEvent) => ({ name: sender.login, through: 'github', via: 'comment' }) as const;
 const decisionOf = (event: CommentEvent, verdict: CommentDecision['verdict']) => ({ verdict, person: personOf(event), at: event.receivedAt });
 
-function logIgnored(ports: Ports, { id }: CommentEvent): undefined {
+function logIgnored(ports: Pick<Ports, 'log'>, { id }: CommentEvent): undefined {
   ports.log.info('ignored a decision comment: the author has no write access and is not an approver', { intake: id });
 }
 
 /** Returns `answered` if the user already gave the same decision and the run has continued. */
 async function findPendingRequest(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost' | 'table'>,
   event: CommentEvent,
   { verdict, digest }: CommentDecision,
   repository: Repository,
@@ -78,7 +83,11 @@ async function findPendingRequest(
  * Refuses a comment written before the approval request. The same plan can be requested again after a cancellation or rejection, and a late
  * webhook must not decide the new request. For a repeated plan, comments within the clock skew are refused too.
  */
-async function checkCommentTime({ table, timing }: Ports, { run, q, digest }: PendingApproval, posted: number): Promise<Problem | undefined> {
+async function checkCommentTime(
+  { table, timing }: Pick<Ports, 'table' | 'timing'>,
+  { run, q, digest }: PendingApproval,
+  posted: number,
+): Promise<Problem | undefined> {
   const commandText = await listRequestsForPlan(table, digest);
   const askedAt = Date.parse(commandText.find((one) => one.run === run.id && one.q === q)?.askedAt ?? '');
   const [second, isRepeated] = [1000, commandText.length > 1];
@@ -92,7 +101,7 @@ async function checkCommentTime({ table, timing }: Ports, { run, q, digest }: Pe
 
 /** Refuses a decision on a different pull request, where readers cannot see the plan. */
 async function checkPullRequest(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost'>,
   { comment }: CommentEvent,
   { run, digest }: PendingApproval,
   repository: Repository,

@@ -54,7 +54,12 @@ export async function handlePruneComment(ports: Ports, event: InboundEventOf<'is
 }
 
 /** Returns the reason if the author may not remove these resources. Rethrows transient errors. */
-async function authorizePrune(ports: Ports, { sender }: CommentEvent, repository: Repository, run: Run): Promise<Problem | undefined> {
+async function authorizePrune(
+  ports: Pick<Ports, 'codeHost' | 'stack' | 'table' | 'timing'>,
+  { sender }: CommentEvent,
+  repository: Repository,
+  run: Run,
+): Promise<Problem | undefined> {
   try {
     const taken = selectForRemoval({ ...run, kind: 'prune' }, await readLedger(ports.table, runScope(run)));
     await authorizeRemoval(ports, { name: sender.login, through: 'github' }, run, await loadPolicy(ports, repository), taken);
@@ -66,7 +71,13 @@ async function authorizePrune(ports: Ports, { sender }: CommentEvent, repository
   }
 }
 
-async function replyWithRefusal(ports: Ports, { id, sender, comment }: CommentEvent, repository: Repository, asked: string, problem: Problem): Promise<void> {
+async function replyWithRefusal(
+  ports: Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  { id, sender, comment }: CommentEvent,
+  repository: Repository,
+  asked: string,
+  problem: Problem,
+): Promise<void> {
   const { marker, body } = renderRefusedCommand(id, { author: sender.login, asked, problem: maskProblem(ports, problem), stack: ports.stackName });
   await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
 }

@@ -9,7 +9,7 @@ import type { Comment, Repository } from '../../ports/code-host.ts';
 import { hasWriteAccess } from '../../ports/code-host.ts';
 import { renderRefusedCommand } from '../../render/github/refused-command.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { findRun } from '../../store/runs/find-run.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
@@ -38,7 +38,13 @@ export async function handleRunComment(ports: Ports, event: CommentEvent, comman
   await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
 }
 
-async function execute(ports: Ports, event: CommentEvent, { verb, of }: CommentCommand, repository: Repository, { at }: Comment): Promise<Problem | undefined> {
+async function execute(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  event: CommentEvent,
+  { verb, of }: CommentCommand,
+  repository: Repository,
+  { at }: Comment,
+): Promise<Problem | undefined> {
   const by = { name: event.sender.login, through: 'github' } as const;
   try {
     if (verb === 'withdraw') {
@@ -60,7 +66,13 @@ async function execute(ports: Ports, event: CommentEvent, { verb, of }: CommentC
 }
 
 /** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
-async function cancelOrUndo(ports: Ports, { id, sender, comment }: CommentEvent, verb: 'cancel' | 'undo', of: string, repository: Repository): Promise<void> {
+async function cancelOrUndo(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  { id, sender, comment }: CommentEvent,
+  verb: 'cancel' | 'undo',
+  of: string,
+  repository: Repository,
+): Promise<void> {
   const run = await findRun(ports, repository.id, of);
   const policy = await loadPolicy(ports, repository);
   await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments: affectedEnvironments(run) });

@@ -3,7 +3,7 @@ import { resumeById } from '../../lifecycle/control/resume.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { type EventRun, policyOf, runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { noteEvent, readHead } from '../../store/ledger/head.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -17,7 +17,11 @@ const finished: ReadonlySet<string> = new Set(['success', 'failure', 'error', 'i
  * Records a finished deployment on each affected scope head, then resumes waiting runs, in that order (P5). This covers the commit's open pull
  * requests, and the default branch if the commit is its tip or has an open run. Such a run must wake up to find that it was superseded.
  */
-export async function handleDeployment(ports: Ports, event: InboundEventOf<'deployment_status'>, repository: Repository): Promise<void> {
+export async function handleDeployment(
+  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  event: InboundEventOf<'deployment_status'>,
+  repository: Repository,
+): Promise<void> {
   const { sha, state } = event.deployment;
   if (!finished.has(state)) return;
   const note = `deployment:${sha}:${state}`;
@@ -36,13 +40,13 @@ export async function handleDeployment(ports: Ports, event: InboundEventOf<'depl
   }
 }
 
-async function hasOpenRunOf(ports: Ports, scope: string, commit: string): Promise<boolean> {
+async function hasOpenRunOf(ports: Pick<Ports, 'table'>, scope: string, commit: string): Promise<boolean> {
   const head = await readHead(ports.table, scope);
   const runs = await Promise.all((head?.openRuns ?? []).map((id) => readRun(ports.table, id)));
   return runs.some((run) => run?.commit === commit);
 }
 
-async function notifyScope(ports: Ports, scope: string, note: string): Promise<void> {
+async function notifyScope(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, scope: string, note: string): Promise<void> {
   // mutation-point: deployment.note
   if (!(await noteEvent(ports, scope, note))) return;
   const head = await readHead(ports.table, scope);

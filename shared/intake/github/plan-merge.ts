@@ -31,7 +31,7 @@ export async function planMerge(ports: Ports, trigger: RunTrigger, repository: R
   }
 }
 
-async function showPlannedLater(ports: Ports, run: NewRun, policy: Policy): Promise<void> {
+async function showPlannedLater(ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'redactor' | 'registry'>, run: NewRun, policy: Policy): Promise<void> {
   const { repository, plan, environment, commit } = run;
   const lines = await linesIfAny(ports, run);
   if (lines.length === 0) return;
@@ -50,7 +50,7 @@ async function showPlannedLater(ports: Ports, run: NewRun, policy: Policy): Prom
 }
 
 /** Returns no lines for a missing or invalid plan file. The pull request's own check reports the error. */
-async function linesIfAny(ports: Ports, run: NewRun): Promise<readonly ActiveLine[]> {
+async function linesIfAny(ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>, run: NewRun): Promise<readonly ActiveLine[]> {
   try {
     return (await readPlanLines(ports, run)).lines;
   } catch (error) {

@@ -58,7 +58,7 @@ function trackQueued(ports: Ports): { readonly tracked: Ports; readonly woken: r
  * Reads the repository from GitHub. The default branch selects the policy and the id selects the scopes, so neither is trusted from a payload
  * that anyone with the webhook secret could forge.
  */
-async function resolveRepository(ports: Ports, { repository }: InboundEvent): Promise<Repository | undefined> {
+async function resolveRepository(ports: Pick<Ports, 'codeHost'>, { repository }: InboundEvent): Promise<Repository | undefined> {
   const found = await ports.codeHost.repository(repository);
   return found?.id === repository.id ? found : undefined;
 }
@@ -88,7 +88,11 @@ function dispatch(ports: Ports, event: InboundEvent, repository: Repository): Pr
 }
 
 /** Queues a dashboard refresh after the issue was edited, closed or removed. Only the stored issue number identifies the dashboard. */
-async function handleDashboardEvent(ports: Ports, event: InboundEventOf<'issues'>, repository: Repository): Promise<void> {
+async function handleDashboardEvent(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'log'>,
+  event: InboundEventOf<'issues'>,
+  repository: Repository,
+): Promise<void> {
   const item = issueItemOf(await ports.table.get(issueKey(repository.id)));
   if (item?.number !== event.issue.number) return ports.log.info('ignored an issue that is not the dashboard', { intake: event.id });
   await markDashboardDirty(ports, repository);

@@ -4,7 +4,7 @@ import { planFileAt } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { type EventRun, isExcludedBot, policyOf, runsFor } from '../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -44,7 +44,11 @@ export async function previewMerge(ports: Ports, trigger: RunTrigger, repository
 export const targetsDefaultBranch = ({ defaultBranch }: Repository, { base }: PullRequest): boolean => (base ?? defaultBranch) === defaultBranch;
 
 /** Pull requests from forks get no run, only a check that explains why. */
-async function handleFork(ports: Ports, { id, action, pullRequest }: InboundEventOf<'pull_request'>, repository: Repository): Promise<void> {
+async function handleFork(
+  ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>,
+  { id, action, pullRequest }: InboundEventOf<'pull_request'>,
+  repository: Repository,
+): Promise<void> {
   ports.log.info('skipped a pull request from a fork', { intake: id });
   if (action !== 'closed') await showFork(ports, repository, pullRequest.headSha);
 }
@@ -69,7 +73,7 @@ export async function startPullRequestRuns(ports: Ports, trigger: RunTrigger, re
  * Starts one run for each existing scope of a closed pull request, even if the policy is unreadable or no longer lists it. Each run confirms
  * with GitHub that the pull request is closed.
  */
-async function startCleanupRuns(ports: Ports, trigger: RunTrigger, repository: Repository, at: PullRequestCommit): Promise<void> {
+async function startCleanupRuns(ports: BasePorts & Pick<Ports, 'codeHost'>, trigger: RunTrigger, repository: Repository, at: PullRequestCommit): Promise<void> {
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
   for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), runsFor(policy, { kind: 'pull_request' }))) {
     const { plan, environment } = address;

@@ -2,7 +2,7 @@ import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { hasDashboard, runsFor } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { markDashboardDisabled } from '../../store/dashboard/mark-dirty.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { syncScanSchedules } from '../../store/scans/update-schedule.ts';
@@ -12,7 +12,11 @@ import { rescanDrifted } from '../schedule/rescan-drifted.ts';
 import { showNothingToDo, showStillManaged } from './skipped-checks.ts';
 
 /** `repository` comes from GitHub's API, so the payload cannot choose the default branch. */
-export async function handlePush(ports: Ports, event: InboundEventOf<'push'>, repository: Repository): Promise<void> {
+export async function handlePush(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor'>,
+  event: InboundEventOf<'push'>,
+  repository: Repository,
+): Promise<void> {
   const { branch, sha } = event.push;
   if (branch !== repository.defaultBranch) return ports.log.info('ignored a push to a non-default branch', { intake: event.id });
   await startDefaultBranchRuns(ports, triggerOf(event), repository, sha);
@@ -22,7 +26,12 @@ export async function handlePush(ports: Ports, event: InboundEventOf<'push'>, re
  * Starts one run per plan and environment in the policy. Each run checks under its lease whether the commit is still the tip (P6). The runs
  * have no pull request number, so closing the merged pull request cannot turn them into destroys.
  */
-export async function startDefaultBranchRuns(ports: Ports, trigger: RunTrigger, repository: Repository, commit: string): Promise<void> {
+export async function startDefaultBranchRuns(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor'>,
+  trigger: RunTrigger,
+  repository: Repository,
+  commit: string,
+): Promise<void> {
   const branch = repository.defaultBranch;
   const { policy, broken } = await findPolicy(ports, repository);
   if (broken) return showBrokenPolicy(ports, repository, commit, broken);

@@ -55,7 +55,7 @@ export async function handleRetryComment(ports: Ports, event: InboundEventOf<'is
  * @param matchesCommand checks that the comment body on GitHub contains the event's command.
  */
 export async function authorizeComment(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost' | 'table' | 'log'>,
   event: InboundEventOf<'issue_comment'>,
   repository: Repository,
   matchesCommand: (body: string) => boolean,
@@ -75,7 +75,7 @@ export async function authorizeComment(
 }
 
 /** Lists event-triggered runs, newest first. CLI runs have their own options and must be retried from the CLI. */
-async function listEventRuns(ports: Ports, repository: Repository, matches: (run: Run) => boolean): Promise<Run[]> {
+async function listEventRuns(ports: Pick<Ports, 'table'>, repository: Repository, matches: (run: Run) => boolean): Promise<Run[]> {
   const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: 'run#', newestFirst: true, limit: maxRunsSearched });
   const ids = (listed as unknown as Run[]).filter((run) => followsBranch(run) && !isDashboardRun(run) && matches(run)).map(({ id }) => id);
   const runs = await Promise.all(ids.map((id) => readRun(ports.table, id)));

@@ -19,7 +19,7 @@ export const isStillManagedCheck = (id: string, commit: string): boolean => id =
  * For a commit without a plan file, publishes a check listing the resources still managed. Skipped if there are none, unless the policy sets
  * `checks: always`.
  */
-export async function showStillManaged(ports: Ports, run: NewRun, policy: Policy): Promise<void> {
+export async function showStillManaged(ports: Pick<Ports, 'codeHost' | 'table'>, run: NewRun, policy: Policy): Promise<void> {
   const ledger = await readLedger(ports.table, runScope(run));
   const managed = ledger.filter((line) => line.entries.length > 0).map((line) => ({ id: line.line, keys: line.entries.map((entry) => entry.key) }));
   if ((managed.length === 0 && policy.checks !== 'always') || !ports.codeHost.surfaces) return;
@@ -29,13 +29,13 @@ export async function showStillManaged(ports: Ports, run: NewRun, policy: Policy
 }
 
 /** With `checks: always`, publishes a check even though the event targets no environment. */
-export async function showNothingToDo(ports: Ports, repository: Repository, policy: Policy, commit: string): Promise<void> {
+export async function showNothingToDo(ports: Pick<Ports, 'codeHost'>, repository: Repository, policy: Policy, commit: string): Promise<void> {
   if (policy.checks !== 'always') return;
   await ports.codeHost.surfaces?.upsertCheck(repository, { ...renderNothingToDo(), commit, externalId: externalId(commit), status: 'completed' });
 }
 
 /** Publishes each expected check with a note that pull requests from forks are skipped. */
-export async function showFork(ports: Ports, repository: Repository, commit: string): Promise<void> {
+export async function showFork(ports: Pick<Ports, 'codeHost' | 'timing'>, repository: Repository, commit: string): Promise<void> {
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
   for (const { plan, environment } of runsFor(policy, { kind: 'pull_request' })) {
     const check = { ...renderFork(plan, environment), commit, externalId: externalId(commit), status: 'completed' as const };
@@ -44,7 +44,12 @@ export async function showFork(ports: Ports, repository: Repository, commit: str
 }
 
 /** Reports every check of an excluded bot's pull request as neutral, so that a required check does not block it. */
-export async function showExcludedBot(ports: Ports, repository: Repository, policy: Policy, { head: { sha: commit } }: PullRequest): Promise<void> {
+export async function showExcludedBot(
+  ports: Pick<Ports, 'codeHost'>,
+  repository: Repository,
+  policy: Policy,
+  { head: { sha: commit } }: PullRequest,
+): Promise<void> {
   const names = [
     ...runsFor(policy, { kind: 'pull_request' }).map(({ plan, environment }) => checkName(plan, environment)),
     ...mergeRuns(policy, repository.defaultBranch).map(({ plan, environment }) => afterMergeName(plan, environment)),

@@ -70,7 +70,12 @@ const notManual = (line: string, { adapter, op }: { readonly adapter: string; re
  * Records the confirmation, notes it on the scope head, then resumes the run. In this order, a run that is about to pause still sees it (P5).
  * After a crash, repeating the call with the same `start` completes the remaining steps.
  */
-export async function confirmStep(ports: BasePorts, scope: string, { run, line, manual }: PendingStep, { by, start, at }: Confirmation): Promise<void> {
+export async function confirmStep(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'log'>,
+  scope: string,
+  { run, line, manual }: PendingStep,
+  { by, start, at }: Confirmation,
+): Promise<void> {
   const before = await readOverride(ports.table, scope, 'confirm', line.spec.id);
   const isRetry = before?.said.endsWith(`#${start}`) === true;
   // A retry must not confirm instructions that changed since the first attempt.
@@ -87,7 +92,12 @@ export async function confirmStep(ports: BasePorts, scope: string, { run, line, 
  * @returns the id of the resumed run, or of the run that already recorded the step.
  * @throws LockkeeperError USAGE, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON, or a code host error.
  */
-export async function confirmLine(ports: Ports, scope: string, line: string, confirmation: Confirmation): Promise<string> {
+export async function confirmLine(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  scope: string,
+  line: string,
+  confirmation: Confirmation,
+): Promise<string> {
   const found = await findStep(ports, scope, line);
   if ('done' in found) return found.run;
   const { run, line: runLine } = found;

@@ -10,7 +10,7 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 export type PolicyResult = { readonly policy: Policy; readonly broken?: never } | { readonly policy?: never; readonly broken: Problem };
 
 /** Returns validation errors as a result. Code host errors are thrown. */
-export async function findPolicy(ports: Ports, repository: Repository): Promise<PolicyResult> {
+export async function findPolicy(ports: Pick<Ports, 'codeHost' | 'timing'>, repository: Repository): Promise<PolicyResult> {
   try {
     return { policy: await loadPolicy(ports, repository) };
   } catch (error) {
@@ -24,7 +24,7 @@ export async function findPolicy(ports: Ports, repository: Repository): Promise<
  * Returns undefined if the policy is invalid or unreadable. Used for work that must continue regardless: cleanup of closed pull requests and
  * deployment events.
  */
-export async function policyIfAny(ports: Ports, repository: Repository): Promise<Policy | undefined> {
+export async function policyIfAny(ports: Pick<Ports, 'codeHost' | 'timing'>, repository: Repository): Promise<Policy | undefined> {
   try {
     return await loadPolicy(ports, repository);
   } catch (error) {
@@ -38,13 +38,18 @@ const externalId = (commit: string): string => `policy-${commit}`;
 export const isPolicyCheck = (id: string, commit: string): boolean => id === externalId(commit);
 
 /** Publishes a failed check with every policy error and its location. An invalid policy never falls back to the defaults. */
-export async function showBrokenPolicy(ports: Ports, repository: Repository, commit: string, broken: Problem): Promise<void> {
+export async function showBrokenPolicy(
+  ports: Pick<Ports, 'codeHost' | 'redactor' | 'log'>,
+  repository: Repository,
+  commit: string,
+  broken: Problem,
+): Promise<void> {
   ports.log.warn('no run started: the policy is invalid', { repository: repository.id, commit, code: broken.code });
   const check = renderInvalidPolicy(maskProblem(ports, broken));
   await ports.codeHost.surfaces?.upsertCheck(repository, { ...check, commit, externalId: externalId(commit), status: 'completed' });
 }
 
 /** Updates the invalid-policy check when it is re-run after the policy was fixed. */
-export async function showFixedPolicy(ports: Ports, repository: Repository, commit: string): Promise<void> {
+export async function showFixedPolicy(ports: Pick<Ports, 'codeHost'>, repository: Repository, commit: string): Promise<void> {
   await ports.codeHost.surfaces?.upsertCheck(repository, { ...renderValidPolicy(), commit, externalId: externalId(commit), status: 'completed' });
 }

@@ -7,7 +7,12 @@ import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
  * Lists every plan and environment where this scope may have resources, from both the policy and the stored scope heads. The caller must check
  * whether each head exists.
  */
-export async function listScopeAddresses(ports: Ports, repository: Repository, scope: string, named: readonly EventRun[]): Promise<ScopeAddress[]> {
+export async function listScopeAddresses(
+  ports: Pick<Ports, 'table'>,
+  repository: Repository,
+  scope: string,
+  named: readonly EventRun[],
+): Promise<ScopeAddress[]> {
   const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: `scope#${scope}#` });
   const byPolicy = named.map(({ plan, environment }): ScopeAddress => ({ repository: repository.id, plan, environment, scope }));
   const all = [...byPolicy, ...listed.map((item) => item['address'] as ScopeAddress)];

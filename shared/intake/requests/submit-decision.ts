@@ -6,7 +6,7 @@ import type { Problem } from '../../errors/error.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Decision, Person } from '../../model/approval/decision.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { accountOf, isSameChannel, readDecisions } from '../../store/approvals/decision.ts';
 import type { PendingApproval } from '../../store/approvals/find-request.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -18,7 +18,7 @@ import { isTransientProblem } from './transient.ts';
  * @returns the user's current decision, which may still not count, or the reason for refusal.
  */
 export async function submitChannelDecision(
-  ports: Ports,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
   run: Run,
   { digest, q }: Pick<PendingApproval, 'digest' | 'q'>,
   decision: Pick<Decision, 'verdict' | 'person' | 'told' | 'at'>,
@@ -35,7 +35,7 @@ export async function submitChannelDecision(
 
 /** A person has one decision item, so a decision from a refused channel must not replace one that came another way. */
 async function refusedReplacement(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost' | 'table' | 'timing'>,
   run: Run,
   request: Pick<PendingApproval, 'digest' | 'q'>,
   { person, verdict }: Pick<Decision, 'person' | 'verdict'>,
@@ -53,7 +53,7 @@ async function refusedReplacement(
  * @returns the reason if the decision was refused or does not count.
  */
 export async function recordGitHubDecision(
-  ports: Ports,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'redactor'>,
   { sender, id, receivedAt }: Pick<InboundEvent, 'sender' | 'id' | 'receivedAt'>,
   run: Run,
   request: Pick<PendingApproval, 'digest' | 'q'>,

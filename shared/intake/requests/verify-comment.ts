@@ -7,7 +7,7 @@ import type { Ports } from '../../runtime/ports.ts';
  * the webhook secret can forge an event.
  */
 export async function verifyComment(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost' | 'log'>,
   { id, sender, comment }: InboundEventOf<'issue_comment'>,
   repository: Repository,
   matchesCommand: (body: string) => boolean,

@@ -4,7 +4,7 @@ import { environmentsOf } from '../../model/run/run-scope.ts';
 import { scopeOwner } from '../../plan/scope.ts';
 import { isProtected, policyOf } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { type Head, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
@@ -28,7 +28,11 @@ interface CleanUpTarget {
  * Starts a destroy for an abandoned scope, at most once a night. The run checks again under its lease. Reads the table first, so empty scopes
  * cost no GitHub request.
  */
-export async function destroyIfAbandoned(ports: Ports, { repository, policy }: CleanUpTarget, address: ScopeAddress): Promise<CleanUpOutcome> {
+export async function destroyIfAbandoned(
+  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  { repository, policy }: CleanUpTarget,
+  address: ScopeAddress,
+): Promise<CleanUpOutcome> {
   const scope = scopeKey(address);
   const ledger = (await readLedger(ports.table, scope)).filter((line) => line.entries.length > 0);
   const head = await readHead(ports.table, scope);
@@ -56,14 +60,14 @@ export async function destroyIfAbandoned(ports: Ports, { repository, policy }: C
 }
 
 /** The sweep retries failed destroys. A second destroy would duplicate every notification. */
-async function isDestroyRetryScheduled(ports: Ports, { tombstone }: Head): Promise<boolean> {
+async function isDestroyRetryScheduled(ports: Pick<Ports, 'table'>, { tombstone }: Head): Promise<boolean> {
   const run = tombstone && (await readRun(ports.table, tombstone.run));
   return run?.phase === 'done' && run.resumeAt !== undefined;
 }
 
 /** Returns the commit and branch for the destroy run, only if the code host confirms that the pull request is closed or the branch deleted. */
 async function findAbandonedRef(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost' | 'log'>,
   repository: Repository,
   address: ScopeAddress,
   { history }: Head,
@@ -85,7 +89,7 @@ async function findAbandonedRef(
 const touchesProtectedEnvironment = (policy: Policy, address: ScopeAddress, ledger: readonly LedgerLine[]): boolean =>
   isProtected(policy, address.environment) || ledger.some((line) => environmentsOf(address, line).some((environment) => isProtected(policy, environment)));
 
-function refuse(ports: Ports, address: ScopeAddress, why: string): 'refused' {
+function refuse(ports: Pick<Ports, 'log'>, address: ScopeAddress, why: string): 'refused' {
   ports.log.warn('clean-up skipped a scope', { ...address, why });
   return 'refused';
 }

@@ -3,7 +3,7 @@ import { controlFormat } from '../../../events/control-message.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { knownRepositories } from '../../store/repositories/known-repository.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
@@ -20,7 +20,7 @@ type Counts = Record<CleanUpOutcome | 'failed', number>;
  * fixed order, one batch per message, so a failing scope cannot block later ones. Failures are logged and retried the next night.
  * Does nothing locally, because git knows no pull requests and only the branches of one clone.
  */
-export async function cleanUp(ports: Ports, { after }: Pick<CleanUpMessage, 'after'>): Promise<void> {
+export async function cleanUp(ports: BasePorts & Pick<Ports, 'codeHost' | 'serves'>, { after }: Pick<CleanUpMessage, 'after'>): Promise<void> {
   if (!ports.codeHost.deliveries) return;
   const until = ports.clock.now() + ports.timing.functionTimeout / 2;
   const counts: Counts = { kept: 0, empty: 0, refused: 0, tended: 0, removing: 0, failed: 0 };
@@ -39,26 +39,33 @@ export async function cleanUp(ports: Ports, { after }: Pick<CleanUpMessage, 'aft
   ports.log.info('clean-up finished', counts);
 }
 
-async function queueNextBatch(ports: Ports, counts: Counts, after: Cursor): Promise<void> {
+async function queueNextBatch(ports: Pick<Ports, 'queues' | 'log'>, counts: Counts, after: Cursor): Promise<void> {
   ports.log.info('clean-up batch finished', counts);
   await ports.queues.control({ format: controlFormat.cleanUp, look: 'left', after, group: 'schedule' });
 }
 
 /** Lists the repositories this installation serves, sorted by id. A renamed repository appears once. */
-async function repositoriesFrom(ports: Ports, from = ''): Promise<Repository[]> {
+async function repositoriesFrom(ports: Pick<Ports, 'serves' | 'table'>, from = ''): Promise<Repository[]> {
   const known = (await knownRepositories(ports.table)).filter((one) => ports.serves(one) && one.id >= from);
   return [...new Map(known.map((one) => [one.id, one])).values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 /** Lists a repository's scopes after the cursor. The index is eventually consistent, so callers re-read each head. */
-async function scopesAfter(ports: Ports, repository: Repository, after: Cursor | undefined): Promise<{ order: string; address: ScopeAddress }[]> {
+async function scopesAfter(
+  ports: Pick<Ports, 'table'>,
+  repository: Repository,
+  after: Cursor | undefined,
+): Promise<{ order: string; address: ScopeAddress }[]> {
   const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: 'scope#' });
   const heads = listed.map((item) => ({ order: String(item['order']), address: item['address'] as ScopeAddress }));
   return heads.filter(({ order }) => after === undefined || order > after.order).sort((a, b) => (a.order < b.order ? -1 : 1));
 }
 
 /** Returns undefined if either cannot be read; the repository is then skipped until the next night. */
-async function loadRepositoryAndPolicy(ports: Ports, known: Repository): Promise<Parameters<typeof destroyIfAbandoned>[1] | undefined> {
+async function loadRepositoryAndPolicy(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'log' | 'timing'>,
+  known: Repository,
+): Promise<Parameters<typeof destroyIfAbandoned>[1] | undefined> {
   return logFailure(ports, { repository: known.id }, async () => {
     const repository = await fetchRepository(ports, known);
     if (repository) return { repository, policy: await loadPolicy(ports, repository) };
@@ -68,7 +75,7 @@ async function loadRepositoryAndPolicy(ports: Ports, known: Repository): Promise
 }
 
 /** Tries each name the repository has had until one resolves to its id. */
-async function fetchRepository(ports: Ports, { id }: Repository): Promise<Repository | undefined> {
+async function fetchRepository(ports: Pick<Ports, 'codeHost' | 'table'>, { id }: Repository): Promise<Repository | undefined> {
   for (const named of (await knownRepositories(ports.table)).filter((one) => one.id === id)) {
     const found = await ports.codeHost.repository(named);
     if (found?.id === id) return found;
@@ -76,11 +83,14 @@ async function fetchRepository(ports: Ports, { id }: Repository): Promise<Reposi
   return undefined;
 }
 
-const cleanUpScope = async (ports: Ports, target: Parameters<typeof destroyIfAbandoned>[1], address: ScopeAddress): Promise<keyof Counts> =>
-  (await logFailure(ports, { ...address }, () => destroyIfAbandoned(ports, target, address))) ?? 'failed';
+const cleanUpScope = async (
+  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  target: Parameters<typeof destroyIfAbandoned>[1],
+  address: ScopeAddress,
+): Promise<keyof Counts> => (await logFailure(ports, { ...address }, () => destroyIfAbandoned(ports, target, address))) ?? 'failed';
 
 /** Logs and swallows errors so that the clean-up continues. */
-async function logFailure<T>(ports: Ports, about: Record<string, string>, action: () => Promise<T>): Promise<T | undefined> {
+async function logFailure<T>(ports: Pick<Ports, 'log'>, about: Record<string, string>, action: () => Promise<T>): Promise<T | undefined> {
   try {
     return await action();
   } catch (error) {

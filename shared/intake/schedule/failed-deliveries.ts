@@ -17,7 +17,7 @@ const permanentStatuses: ReadonlySet<number> = new Set([400, 403, 413, 422]);
  * @param deadline epoch ms.
  * @returns the number of redeliveries requested.
  */
-export async function redeliverFailedWebhooks(ports: Ports, deadline: number): Promise<number> {
+export async function redeliverFailedWebhooks(ports: Pick<Ports, 'codeHost' | 'clock'>, deadline: number): Promise<number> {
   const { deliveries } = ports.codeHost;
   if (!deliveries) return 0;
   const now = ports.clock.now();

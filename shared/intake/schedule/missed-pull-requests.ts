@@ -6,7 +6,7 @@ import { sha256 } from '../../json/sha256.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { OpenPullRequest, Repository } from '../../ports/code-host.ts';
 import { absent } from '../../ports/condition.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { knownRepositories } from '../../store/repositories/known-repository.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -25,7 +25,7 @@ const ninetyDays = 90 * 24 * 3600;
  * @param deadline epoch ms.
  * @returns the number of events recorded.
  */
-export async function recordMissedPullRequests(ports: Ports, deadline: number): Promise<number> {
+export async function recordMissedPullRequests(ports: BasePorts & Pick<Ports, 'codeHost' | 'serves'>, deadline: number): Promise<number> {
   if (!ports.codeHost.deliveries) return 0;
   let recorded = 0;
   for (const repository of await nextRepositories(ports)) {
@@ -41,7 +41,7 @@ export async function recordMissedPullRequests(ports: Ports, deadline: number): 
  * Rotates through the repositories, one batch per poll. A renamed repository is listed under both names, and the old name resolves to a
  * different id or to nothing.
  */
-async function nextRepositories(ports: Ports): Promise<Repository[]> {
+async function nextRepositories(ports: Pick<Ports, 'serves' | 'table' | 'clock'>): Promise<Repository[]> {
   const all = (await knownRepositories(ports.table)).filter(ports.serves);
   if (all.length <= limits.repositories) return all;
   const from = (Math.floor(ports.clock.now() / pollIntervalMs) * limits.repositories) % all.length;
@@ -49,7 +49,7 @@ async function nextRepositories(ports: Ports): Promise<Repository[]> {
 }
 
 /** Skips an inaccessible repository, such as one where the App was uninstalled. An outage aborts the poll. */
-async function tryFindMissed(ports: Ports, repository: Repository): Promise<OpenPullRequest[]> {
+async function tryFindMissed(ports: Pick<Ports, 'codeHost' | 'table' | 'clock' | 'log'>, repository: Repository): Promise<OpenPullRequest[]> {
   try {
     return await findMissed(ports, repository);
   } catch (error) {
@@ -63,7 +63,7 @@ async function tryFindMissed(ports: Ports, repository: Repository): Promise<Open
 const isUnavailable = (code: Code): boolean => ['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT', 'STORE_UNREACHABLE'].includes(code);
 
 /** Costs one GitHub request, plus one table query if a pull request changed recently. */
-async function findMissed(ports: Ports, repository: Repository): Promise<OpenPullRequest[]> {
+async function findMissed(ports: Pick<Ports, 'codeHost' | 'table' | 'clock'>, repository: Repository): Promise<OpenPullRequest[]> {
   const now = ports.clock.now();
   const changed = await ports.codeHost.openPullRequests(repository, now - maxAgeMs);
   const due = changed.filter(({ head, updatedAt }) => !head.fork && updatedAt <= now - minAgeMs);
@@ -77,7 +77,7 @@ async function findMissed(ports: Ports, repository: Repository): Promise<OpenPul
  * The id is derived from the pull request and head commit, so the event is recorded once even if it starts no run. After a crash before
  * queuing, the sweep queues it.
  */
-async function record(ports: Ports, repository: Repository, pull: OpenPullRequest): Promise<boolean> {
+async function record(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'log'>, repository: Repository, pull: OpenPullRequest): Promise<boolean> {
   const { number, head, author } = pull;
   const deliveryId = `untold:${repository.id}:${number}:${head.sha}`;
   const receivedAt = new Date(ports.clock.now()).toISOString();

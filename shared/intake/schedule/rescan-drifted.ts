@@ -10,7 +10,12 @@ import { scopeKey } from '../../table/keys.ts';
 import { plansReleasedIn } from './start-scheduled-scans.ts';
 
 /** After a push, rescans only the lines that had drifted or failed to scan, so that their findings reflect the new commit. */
-export async function rescanDrifted(ports: Ports, repository: Repository, policy: Policy, commit: string): Promise<void> {
+export async function rescanDrifted(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  repository: Repository,
+  policy: Policy,
+  commit: string,
+): Promise<void> {
   for (const environment of Object.keys(policy.environments)) {
     if (!environmentPolicy(policy, environment).drift.enabled) continue;
     for (const { name, path } of await plansReleasedIn(ports, repository, policy, environment)) {

@@ -4,7 +4,7 @@ import { planFileAt } from '../../plan/plan-path.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { type ScanSchedule, slotAt } from '../../store/scans/schedule.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
@@ -16,7 +16,7 @@ import { findPolicy } from '../requests/policy.ts';
  * Starts an environment's scans for one time slot under the current policy, then advances the schedule. Safe to repeat after a crash, because
  * run ids are derived from the slot. Skips slots that were already handled or are more than one interval old.
  */
-export async function startScheduledScans(ports: Ports, { group, environment, slot }: ScanMessage): Promise<void> {
+export async function startScheduledScans(ports: BasePorts & Pick<Ports, 'codeHost' | 'serves'>, { group, environment, slot }: ScanMessage): Promise<void> {
   const item = await readScanSchedule(ports, group, environment);
   if (!item || item.next > slot) return;
   const logFields = { repository: group, environment, slot };
@@ -42,13 +42,19 @@ export async function startScheduledScans(ports: Ports, { group, environment, sl
 
 const nextSlot = (slot: string, scheduleMs: number): string => new Date(Date.parse(slot) + scheduleMs).toISOString();
 
-async function resolveRepository(ports: Ports, { repository }: ScanSchedule): Promise<Repository | undefined> {
+async function resolveRepository(ports: Pick<Ports, 'codeHost' | 'serves'>, { repository }: ScanSchedule): Promise<Repository | undefined> {
   const found = await ports.codeHost.repository(repository);
   return found?.id === repository.id && ports.serves(found) ? found : undefined;
 }
 
 /** Starts one scan per plan and returns the plan names. */
-async function start(ports: Ports, repository: Repository, policy: Policy, environment: string, slot: string): Promise<string[]> {
+async function start(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  repository: Repository,
+  policy: Policy,
+  environment: string,
+  slot: string,
+): Promise<string[]> {
   const commit = await ports.codeHost.defaultTip(repository);
   if (commit === undefined) return [];
   const started: string[] = [];

@@ -72,7 +72,7 @@ async function decide(ports: Ports, chat: Chat, click: SlackClick, run: Run | un
 }
 
 /** Also wakes the run, which may not have noticed the expiry yet. */
-async function refuseExpired(ports: Ports, run: Run, expiresAt: number): Promise<Problem> {
+async function refuseExpired(ports: Pick<Ports, 'queues'>, run: Run, expiresAt: number): Promise<Problem> {
   await queueStep(ports, run);
   return unknown(`This approval request expired at ${formatUtc(new Date(expiresAt).toISOString())}. The plan will not be applied.`);
 }

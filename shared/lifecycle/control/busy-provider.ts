@@ -5,7 +5,7 @@ import { isCancelled } from '../../model/run/run.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { isStack } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 
 /**
@@ -29,4 +29,4 @@ export async function deferIfPaused(ports: WorkerPorts, run: Run, line: RunLine)
 }
 
 /** A removal runs a tool if the ledger holds a stack, even if the line now uses another op. */
-export const runsTool = (ports: WorkerPorts, { spec }: RunLine): boolean => spec.stack !== undefined || isStack(ports, spec);
+export const runsTool = (ports: Pick<Ports, 'registry'>, { spec }: RunLine): boolean => spec.stack !== undefined || isStack(ports, spec);

@@ -4,7 +4,7 @@ import { cancellablePhases } from '../../model/phase/phase.ts';
 import type { Run, Stopping } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
 import { all, any, equal, lacks, present } from '../../ports/condition.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readRun } from '../../store/runs/run-store.ts';
@@ -17,7 +17,11 @@ import { write } from '../../table/write.ts';
  * @returns `ending` if the run is already rolling back or finalizing.
  * @throws LockkeeperError RUN_OVER if it has ended.
  */
-export async function cancelRun(ports: BasePorts, run: Pick<Run, 'id' | 'repository' | 'round'>, by: Pick<Person, 'name'>): Promise<'stopped' | 'ending'> {
+export async function cancelRun(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Pick<Run, 'id' | 'repository' | 'round'>,
+  by: Pick<Person, 'name'>,
+): Promise<'stopped' | 'ending'> {
   const stopping: Stopping = { cause: 'cancelled', round: run.round, problem: { code: 'CANCELLED', message: `${by.name} cancelled the run.` } };
   const inTime = all(present, lacks('stopping'), any(...cancellablePhases.map((phase) => equal('phase', phase))));
   // The new version makes a concurrent step's save fail. `since` makes a waiting run visible to the sweep.

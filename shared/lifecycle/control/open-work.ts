@@ -1,11 +1,15 @@
 import type { Run } from '../../model/run/run.ts';
 import { publishLockWaits } from '../../reporting/publish/publish.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { completeLine, queueLines } from '../../store/runs/phase.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 
 /** Recovers from lost messages: repeats the completion step of finished lines and queues ready lines that have no live claim (P2). */
-export async function requeueOpenWork(ports: Ports, run: Run, open: readonly { line: string; after: readonly string[] }[]): Promise<void> {
+export async function requeueOpenWork(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor'>,
+  run: Run,
+  open: readonly { line: string; after: readonly string[] }[],
+): Promise<void> {
   const lines = (await readLinesOfRound(ports.table, run)).filter((line) => line.phase === run.phase);
   await publishLockWaits(ports, run, lines);
   const finished = lines.filter((line) => line.result !== undefined);

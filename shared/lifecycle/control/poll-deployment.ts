@@ -24,13 +24,13 @@ export async function isWaitOver(ports: Ports, run: Run): Promise<boolean> {
 }
 
 /** Binds a line's op for polling, outside any round. */
-export async function readOnlyCall(ports: Ports, run: Run, line: RunLine): ReturnType<typeof bindLineOp> {
+export async function readOnlyCall(ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp'>, run: Run, line: RunLine): ReturnType<typeof bindLineOp> {
   const variables = credentialsOf(opOf(ports, line.spec), line.spec.provider).map(({ variable }) => variable);
   return bindLineOp(ports, run, line, await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor), readOnlyGuard);
 }
 
 /** Polls the provider once per awaited line. Provider errors are left to the next poll. */
-async function eventHappened(ports: Ports, run: Run): Promise<boolean> {
+async function eventHappened(ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp' | 'table'>, run: Run): Promise<boolean> {
   const lines = await readLinesOfRound(ports.table, run);
   const awaited = new Set(lines.flatMap(({ result }) => (result?.status === 'waiting' && result.waitingFor === 'deploy' ? (result.waitingOn ?? []) : [])));
   for (const line of lines.filter(({ spec }) => awaited.has(spec.id))) {
@@ -39,7 +39,12 @@ async function eventHappened(ports: Ports, run: Run): Promise<boolean> {
   return false;
 }
 
-async function hasDeploymentEnded(ports: Ports, run: Run, line: RunLine, lines: readonly RunLine[]): Promise<boolean> {
+async function hasDeploymentEnded(
+  ports: Pick<Ports, 'secrets' | 'redactor' | 'registry' | 'bindOp'>,
+  run: Run,
+  line: RunLine,
+  lines: readonly RunLine[],
+): Promise<boolean> {
   const op = opOf(ports, line.spec);
   if (!op.awaitExternal) return false;
   const known = new Map(lines.map(({ spec, result }) => [spec.id, result?.outputs ?? {}]));

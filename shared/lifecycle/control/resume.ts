@@ -1,7 +1,7 @@
 import { hasEnded, isWaitingForEvent } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isCancelled } from '../../model/run/run.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { readRun, saveRun } from '../../store/runs/run-store.ts';
@@ -10,7 +10,7 @@ import { readRun, saveRun } from '../../store/runs/run-store.ts';
 const perRoundFields = ['stopping', 'problem', 'outcome', 'ending', 'answers', 'resumeAt', 'warnings', 'cursor', 'guard', 'replan', 'away'] as const;
 
 /** Starts the next round of a waiting run or a failed destroy (P2). Returns false if the run cannot be resumed. */
-export async function resumeRun(ports: BasePorts, run: Run): Promise<boolean> {
+export async function resumeRun(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run): Promise<boolean> {
   const retried = hasEnded(run) && run.outcome === 'failed' && run.resumeAt !== undefined;
   if ((!isWaitingForEvent(run) && !retried) || isCancelled(run)) return false;
   const since = new Date(ports.clock.now()).toISOString();
@@ -24,7 +24,7 @@ export async function resumeRun(ports: BasePorts, run: Run): Promise<boolean> {
   return true;
 }
 
-export async function resumeById(ports: BasePorts, id: string): Promise<boolean> {
+export async function resumeById(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, id: string): Promise<boolean> {
   const run = await readRun(ports.table, id);
   return run !== undefined && resumeRun(ports, run);
 }

@@ -2,7 +2,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { createRun } from '../../store/runs/create-run.ts';
 import { resumeRun } from './resume.ts';
 
@@ -14,7 +14,12 @@ import { resumeRun } from './resume.ts';
  * @returns the active run's id.
  * @throws LockkeeperError RUN_NOT_OVER; USAGE for a dashboard request.
  */
-export async function retryRun(ports: BasePorts, run: Run, start: string = ports.ids.fresh(), triggeredBy?: string): Promise<string> {
+export async function retryRun(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+  start: string = ports.ids.fresh(),
+  triggeredBy?: string,
+): Promise<string> {
   if (await resumeRun(ports, run)) return run.id;
   if (isDashboardRun(run)) throw dashboardRunNotRetryable();
   if (!hasEnded(run)) throw runNotOver(run);

@@ -18,7 +18,7 @@ export interface HeldLease {
 }
 
 /** Acquires the scope's lease. If another run holds it, schedules a retry and returns undefined. */
-export async function awaitLease(ports: Ports, run: Run): Promise<HeldLease | undefined> {
+export async function awaitLease(ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>, run: Run): Promise<HeldLease | undefined> {
   for (;;) {
     const grant = await grantLease(ports, runScope(run), run.id, { ttl: run.leaseTtlMs });
     if (grant.granted) return toHeldLease(grant);
@@ -31,7 +31,7 @@ export async function awaitLease(ports: Ports, run: Run): Promise<HeldLease | un
 export const toHeldLease = ({ tenure, tookOver }: Extract<Grant, { granted: true }>): HeldLease => (tookOver === undefined ? { tenure } : { tenure, tookOver });
 
 /** Keeps one delayed message queued for the lease's expiry. SQS allows a delay of at most 900 s. */
-async function scheduleLeaseRetry(ports: Ports, run: Run, lease: Lease): Promise<void> {
+async function scheduleLeaseRetry(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>, run: Run, lease: Lease): Promise<void> {
   const now = ports.clock.now();
   const { round, phase } = run;
   const leaseWait = run.leaseWait?.round === round && run.leaseWait.phase === phase ? run.leaseWait : { round, phase, since: now };
@@ -55,7 +55,7 @@ export async function releaseAndWake(ports: BasePorts, run: Run, scope: string =
 }
 
 /** A damaged lease cannot be released. Later runs report the damage. */
-async function releaseIfReadable(ports: BasePorts, run: Run, scope: string): Promise<readonly string[]> {
+async function releaseIfReadable(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'log' | 'timing'>, run: Run, scope: string): Promise<readonly string[]> {
   try {
     return await releaseLease(ports, scope, run.id);
   } catch (error) {

@@ -9,7 +9,7 @@ import { wakeDashboardRequests } from '../../reporting/dashboard/finish-request.
 import { recordOpenRun, recordRunEndOnDashboard } from '../../reporting/dashboard/record-run.ts';
 import { rescanAfterRun } from '../../reporting/dashboard/rescan-after-run.ts';
 import { untilNextRound } from '../../runtime/backoff.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { announceStalePlans } from '../../store/approvals/stale-plans.ts';
 import { markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
@@ -59,7 +59,7 @@ export async function endRun(ports: Ports, run: Run, report: RunReport, key: str
 }
 
 /** Pauses a run until an external event. Releases the lease and rechecks the head's event notes, since the event may already have arrived (P5). */
-export async function pauseRun(ports: Ports, run: Run, report: RunReport, key: string): Promise<void> {
+export async function pauseRun(ports: BasePorts, run: Run, report: RunReport, key: string): Promise<void> {
   await deleteRunSecrets(ports, run, 'wait');
   await addOpenRun(ports, runScope(run), run.id);
   const lines = await readRunLines(ports.table, run.id);
@@ -82,7 +82,7 @@ export async function pauseRun(ports: Ports, run: Run, report: RunReport, key: s
 }
 
 /** Repeated on every step of a waiting run, so a crash cannot lose the event. */
-export async function afterWait(ports: Ports, waiting: Run): Promise<void> {
+export async function afterWait(ports: BasePorts, waiting: Run): Promise<void> {
   // Read before releasing the lease, because the next holder consumes the notes.
   const head = await readHead(ports.table, runScope(waiting));
   await releaseAndWake(ports, waiting);
@@ -93,7 +93,7 @@ export async function afterWait(ports: Ports, waiting: Run): Promise<void> {
 const ended = (run: Run, report: RunReport, key: string) => ({ outcome: report.status, report: key, step: freedStep(run) });
 
 /** The event is informational, so bus errors are only logged. */
-async function announceRunEnd(ports: Ports, { run, kind, status, repository, environment, scope, commit }: RunReport): Promise<void> {
+async function announceRunEnd(ports: Pick<Ports, 'bus' | 'log'>, { run, kind, status, repository, environment, scope, commit }: RunReport): Promise<void> {
   try {
     await ports.bus.publish('run.settled', { run, kind, status, repository, environment, scope, commit });
   } catch (error) {
@@ -105,7 +105,7 @@ async function announceRunEnd(ports: Ports, { run, kind, status, repository, env
  * When the sweep should retry a failed pull request destroy, or a run that crashed before learning whether it is one (P4). Clean-up runs are
  * not retried; the next night starts a new one.
  */
-function nextRetryAt(ports: Ports, run: Run, report: RunReport): number | undefined {
+function nextRetryAt(ports: Pick<Ports, 'clock'>, run: Run, report: RunReport): number | undefined {
   const crashedBeforeKindKnown = hasCrashed(run) && run.kind === undefined && followsBranch(run);
   const removes = report.kind === 'destroy' && run.pullRequest !== undefined;
   if (report.status !== 'failed' || run.options.cleanUp || !(removes || crashedBeforeKindKnown)) return undefined;
@@ -113,7 +113,12 @@ function nextRetryAt(ports: Ports, run: Run, report: RunReport): number | undefi
 }
 
 /** Keeps a complete apply in the sweep's index until a build has picked up its values. */
-function redeployWatchFields(ports: Ports, run: Run, report: RunReport, lines: readonly RunLine[]): { status?: string; since?: string; watchUntil?: number } {
+function redeployWatchFields(
+  ports: Pick<Ports, 'stack' | 'clock'>,
+  run: Run,
+  report: RunReport,
+  lines: readonly RunLine[],
+): { status?: string; since?: string; watchUntil?: number } {
   const retriable = appliesPlan(report.kind) && report.status === 'complete' && !isDashboardRun(run) && run.honoured?.head === undefined;
   if (!retriable || ports.stack === 'embedded' || !lines.some(({ result }) => result?.buildPending)) return {};
   const now = ports.clock.now();

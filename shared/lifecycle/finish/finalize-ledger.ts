@@ -12,7 +12,7 @@ import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { findOrphans } from '../../reporting/report/orphans.ts';
 import { deadline } from '../../runtime/deadline.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports, WorkerPorts } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
 import { dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { readLedger, removeLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -22,14 +22,19 @@ import { runKey } from '../../table/keys.ts';
 const retryableCodes: ReadonlySet<string> = new Set(['STORE_UNREACHABLE', 'PROVIDER_AGAIN']);
 
 /** Each wait of a control step uses up a receive of its message. After a minute the intent is left to the next run, so that the receipt is written. */
-async function busyTooLong({ clock, table }: Ports, run: Run, { details }: Problem): Promise<boolean> {
+async function busyTooLong({ clock, table }: Pick<Ports, 'table' | 'clock'>, run: Run, { details }: Problem): Promise<boolean> {
   if (details?.['busy'] !== true) return false;
   const since = (await table.get(runKey(run.id)))?.['since'];
   return typeof since !== 'string' || clock.now() - Date.parse(since) > 60_000;
 }
 
 /** Resolves every intent in the scope, including those of lines no longer in the plan (P4). An unresolvable intent is kept and fails the run. */
-export async function resolveScopeIntents(ports: Ports, run: Run, tenure: Tenure, secrets: SecretSet): Promise<{ ledger: LedgerLine[]; unresolved?: Problem }> {
+export async function resolveScopeIntents(
+  ports: WorkerPorts,
+  run: Run,
+  tenure: Tenure,
+  secrets: SecretSet,
+): Promise<{ ledger: LedgerLine[]; unresolved?: Problem }> {
   const scope = runScope(run);
   const ledger = await readLedger(ports.table, scope);
   if (!ledger.some((line) => line.entries.some(isIntent))) return { ledger };
@@ -52,7 +57,7 @@ export async function resolveScopeIntents(ports: Ports, run: Run, tenure: Tenure
 
 /** Marks undeclared entries as orphans and drops those that need no removal. */
 export async function markOrphans(
-  ports: Ports,
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
   run: Run,
   tenure: Tenure,
   ledger: readonly LedgerLine[],
@@ -66,7 +71,13 @@ export async function markOrphans(
   return { ledger: settled, drift: found.drift };
 }
 
-async function replaceEntries(ports: Ports, run: Run, tenure: Tenure, line: LedgerLine, next: readonly Entry[]): Promise<LedgerLine> {
+async function replaceEntries(
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
+  run: Run,
+  tenure: Tenure,
+  line: LedgerLine,
+  next: readonly Entry[],
+): Promise<LedgerLine> {
   const scope = runScope(run);
   const kept = new Set(next.map(identityHash));
   const dropped = line.entries.filter((entry) => !kept.has(identityHash(entry)));
@@ -83,7 +94,13 @@ async function replaceEntries(ports: Ports, run: Run, tenure: Tenure, line: Ledg
  * Deletes empty ledger lines once the run is final; any earlier, its own approval check would see a state change (P7). Lines still in the plan
  * are kept for the next run.
  */
-export async function clearEmptyLines(ports: Ports, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], report: RunReport): Promise<void> {
+export async function clearEmptyLines(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  tenure: Tenure,
+  ledger: readonly LedgerLine[],
+  report: RunReport,
+): Promise<void> {
   if (report.status === 'partial') return;
   const planned = new Set(appliesPlan(report.kind) ? report.lines.map((line) => line.id) : []);
   const empty = ledger.filter((line) => line.entries.length === 0 && !planned.has(line.line));

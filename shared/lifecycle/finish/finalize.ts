@@ -97,7 +97,10 @@ export const runningToolJobs = (run: Run, ledger: readonly LedgerLine[]): Ledger
  * Registers the run's secrets with the redactor and returns the round's masked lines. If decryption fails, continues without secrets so the
  * run can still end; results were already masked when stored.
  */
-export async function loadMaskedLines(ports: Ports, run: Run): Promise<{ secrets: SecretSet; lines: readonly RunLine[] }> {
+export async function loadMaskedLines(
+  ports: Pick<Ports, 'redactor' | 'keys' | 'table' | 'ids' | 'log'>,
+  run: Run,
+): Promise<{ secrets: SecretSet; lines: readonly RunLine[] }> {
   const lines = await readLinesOfRound(ports.table, run);
   try {
     const secrets = await decryptSecretsAndOutputs(ports, run, lines);
@@ -118,7 +121,7 @@ function approvalOf({ honoured, answers, question }: Run): Pick<RunReport, 'ques
 }
 
 function buildFinalReport(
-  ports: Ports,
+  ports: Pick<Ports, 'clock'>,
   run: Run,
   lines: readonly RunLine[],
   { ledger, drift, ...gate }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
@@ -207,4 +210,4 @@ async function endFencedOut(ports: Ports, run: Run, holder: string): Promise<voi
   await endRun(ports, run, report, await storeReport(ports, report));
 }
 
-const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();
+const iso = (ports: Pick<Ports, 'clock'>): string => new Date(ports.clock.now()).toISOString();

@@ -12,7 +12,7 @@ import { write } from '../../table/write.ts';
 import { endWaiting } from './end-waiting.ts';
 
 /** Registers the run as open, then returns any newer run that supersedes it. In this order, at least one of two concurrent runs sees the other. */
-export async function registerOpenRun(ports: Ports, run: Run): Promise<Run | undefined> {
+export async function registerOpenRun(ports: Pick<Ports, 'table' | 'ids'>, run: Run): Promise<Run | undefined> {
   await ensureHead(ports, runAddress(run), { fence: 0, deadline: 0 });
   await addOpenRun(ports, runScope(run), run.id);
   return newerOpenRun(ports, run);
@@ -51,7 +51,7 @@ async function supersede(ports: Ports, id: string, by: Run): Promise<boolean> {
 }
 
 /** Sets `stopping` and wakes the run, whose own step closes the request and completes the token (P6). */
-async function stopAwaitingRun(ports: Ports, run: Run, by: Run): Promise<void> {
+async function stopAwaitingRun(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, run: Run, by: Run): Promise<void> {
   const stopping = { cause: 'superseded', round: run.round, problem: supersededProblem(by, run) };
   // The new version makes a concurrent step's save fail. A run already in its approval check is not stopped.
   const stillAwaiting = all(present, lacks('stopping'), equal('phase', 'awaiting'));

@@ -3,7 +3,7 @@ import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { contextOf, identityOf, opOf } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
 import { readOnlyGuard } from '../control/poll-deployment.ts';
 
@@ -13,7 +13,12 @@ type Account = Readonly<Record<string, string>>;
  * Resolves each provider block to provider ids once per run, so a project's name and id identify the same project. Unresolvable blocks are
  * omitted; their lines retry and report the provider's error.
  */
-export async function resolveAccounts(ports: WorkerPorts, run: Run, lines: readonly ActiveLine[], secrets: SecretSet): Promise<ReadonlyMap<string, Account>> {
+export async function resolveAccounts(
+  ports: Pick<Ports, 'registry' | 'bindOp'>,
+  run: Run,
+  lines: readonly ActiveLine[],
+  secrets: SecretSet,
+): Promise<ReadonlyMap<string, Account>> {
   const blockOf = (line: ActiveLine) => JSON.stringify([line.adapter, line.op, line.provider]);
   const representatives = new Map(lines.map((line) => [blockOf(line), line]));
   const resolved = new Map<string, Account>();
@@ -31,7 +36,7 @@ export async function resolveAccounts(ports: WorkerPorts, run: Run, lines: reado
   );
 }
 
-async function resolveAccount(ports: WorkerPorts, run: Run, line: ActiveLine, secrets: SecretSet): Promise<Account | undefined> {
+async function resolveAccount(ports: Pick<Ports, 'registry' | 'bindOp'>, run: Run, line: ActiveLine, secrets: SecretSet): Promise<Account | undefined> {
   const op = opOf(ports, line);
   try {
     const provider = line.provider as LineSpec['provider'];

@@ -16,7 +16,7 @@ export interface OutdatedVerdict {
 }
 
 /** Decides from the current branch or pull request, because events arrive late, twice and out of order. The verdict is authoritative only under the lease. */
-export async function checkBranchState(ports: Ports, run: Run): Promise<CommitVerdict> {
+export async function checkBranchState(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<CommitVerdict> {
   if (run.intent === 'destroy') return { is: 'destroy' };
   if (!followsBranch(run)) return { is: 'apply' };
   if (run.options.cleanUp) return checkAbandoned(ports, run);
@@ -32,7 +32,7 @@ export async function checkBranchState(ports: Ports, run: Run): Promise<CommitVe
 }
 
 /** The clean-up destroys only if the code host confirms that the pull request is closed or the branch deleted. */
-async function checkAbandoned(ports: Ports, run: Run): Promise<CommitVerdict> {
+async function checkAbandoned(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<CommitVerdict> {
   const { repository, pullRequest, branch } = run;
   if (pullRequest === undefined) {
     if (branch === repository.defaultBranch) return { is: 'superseded', why: `${branch} is the default branch.` };
@@ -44,7 +44,7 @@ async function checkAbandoned(ports: Ports, run: Run): Promise<CommitVerdict> {
 }
 
 /** A push is applied only while its commit is the branch tip. */
-async function checkTip(ports: Ports, run: Run): Promise<CommitVerdict> {
+async function checkTip(ports: Pick<Ports, 'codeHost'>, run: Run): Promise<CommitVerdict> {
   const tip = await ports.codeHost.branchTip(run.repository, run.branch);
   if (tip === run.commit) return { is: 'apply' };
   if (tip === undefined) return { is: 'superseded', why: `Branch ${run.branch} was deleted.` };
@@ -72,7 +72,7 @@ export async function checkScopeHistory(ports: Ports, run: Run, head: Head | und
 }
 
 /** A manual run is stale if its commit is older than the last applied one. Event-driven runs never are, since resetting a branch is deliberate. */
-export async function checkCommitAge(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
+export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, head: Head): Promise<CommitVerdict> {
   if (followsBranch(run)) return { is: 'apply' };
   const last = head.history.at(-1)?.sha;
   if (last === undefined || last === run.commit) return { is: 'apply' };
@@ -82,7 +82,7 @@ export async function checkCommitAge(ports: Ports, run: Run, head: Head): Promis
 }
 
 /** Only a pull request's head or a branch tip may recreate a destroyed scope (P5). A branch unknown to the code host is allowed. */
-async function checkTombstone(ports: Ports, run: Run, head: Head): Promise<CommitVerdict> {
+async function checkTombstone(ports: Pick<Ports, 'codeHost'>, run: Run, head: Head): Promise<CommitVerdict> {
   if (!head.tombstone || followsBranch(run)) return { is: 'apply' };
   const tip = await ports.codeHost.branchTip(run.repository, run.branch);
   if (tip === undefined || tip === run.commit) return { is: 'apply' };

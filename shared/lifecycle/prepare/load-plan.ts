@@ -33,7 +33,7 @@ export type PlanLocation = Pick<Run, 'repository' | 'plan' | 'environment' | 'sc
  * Reads the plan file at the run's commit, validates it against policy and returns its active lines.
  * @throws LockkeeperError with the first error; `details.problems` lists all.
  */
-export async function loadPlan(ports: Ports, run: PlanLocation): Promise<LoadedPlan> {
+export async function loadPlan(ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>, run: PlanLocation): Promise<LoadedPlan> {
   const { bytes, hash, rollback, lines, warnings } = await readPlanLines(ports, run);
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
@@ -56,7 +56,7 @@ export async function loadPlan(ports: Ports, run: PlanLocation): Promise<LoadedP
 
 /** Like {@link loadPlan}, without the policy checks. */
 export async function readPlanLines(
-  ports: Ports,
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>,
   run: PlanLocation,
 ): Promise<Pick<LoadedPlan, 'hash' | 'rollback' | 'lines' | 'warnings'> & { bytes: Uint8Array | string }> {
   const bytes = await planBytes(ports, run);
@@ -76,7 +76,7 @@ function refuseLargeLines(lines: readonly ActiveLine[]): void {
   throw new LockkeeperError({ code: 'LINE_TOO_LARGE', message: `The parameters of line ${large.id} take more than ${maxParamsBytes / 1024} KB.` });
 }
 
-async function planBytes(ports: Ports, run: PlanLocation): Promise<Uint8Array | string> {
+async function planBytes(ports: Pick<Ports, 'objects' | 'codeHost'>, run: PlanLocation): Promise<Uint8Array | string> {
   if (run.plan.object !== undefined) {
     const object = await ports.objects.get(run.plan.object);
     if (object) return object.body;
@@ -95,7 +95,7 @@ function combineProblems(problems: readonly Problem[]): LockkeeperError {
 }
 
 /** The protected environments that the run or any of its lines writes to. If there are any, the run requires approval. */
-export function protectedEnvironments(ports: Ports, run: PlanLocation, { policy, lines }: LoadedPlan): string[] {
+export function protectedEnvironments(ports: Pick<Ports, 'registry'>, run: PlanLocation, { policy, lines }: LoadedPlan): string[] {
   const writes = (line: ActiveLine) => ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, contextOf(run));
   const written = new Set([run.environment, ...lines.map((line) => writes(line) ?? run.environment)]);
   return [...written].filter((environment) => isProtected(policy, environment)).sort();

@@ -13,7 +13,13 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readOnlyGuard } from '../control/poll-deployment.ts';
 
 /** Adds to each line what its op's preflight finds. If a provider cannot be reached, the line's own job reports that. */
-export async function withPreflight(ports: Ports, run: Run, lines: readonly PhaseLine[], policy: Policy, secrets: SecretSet): Promise<readonly PhaseLine[]> {
+export async function withPreflight(
+  ports: Pick<Ports, 'codeHost' | 'redactor' | 'registry' | 'bindOp'>,
+  run: Run,
+  lines: readonly PhaseLine[],
+  policy: Policy,
+  secrets: SecretSet,
+): Promise<readonly PhaseLine[]> {
   if (isScan(run.intent)) return lines;
   const specs = lines.map(({ spec }) => spec);
   const checked = specs.filter((spec) => spec.account && opOf(ports, spec).preflight);
@@ -44,6 +50,6 @@ export async function withPreflight(ports: Ports, run: Run, lines: readonly Phas
 }
 
 /** Only a local run can be unpushed: an installation refuses such a command when it arrives. */
-async function isUnpushed({ codeHost }: Ports, { branch, pullRequest }: Run): Promise<boolean> {
+async function isUnpushed({ codeHost }: Pick<Ports, 'codeHost'>, { branch, pullRequest }: Run): Promise<boolean> {
   return pullRequest === undefined && (await codeHost.isUnpushed?.(branch)) === true;
 }

@@ -114,7 +114,7 @@ const scannedFlag = (run: Run, policy: Policy): Pick<Run, 'watched'> =>
   run.scope === mainScope && environmentPolicy(policy, run.environment).drift.enabled ? { watched: true } : {};
 
 /** The lines that a merge preview skips, with reasons. */
-function deferredLines(ports: Ports, run: Run, { policy, lines }: LoadedPlan): ReadonlyMap<string, string> {
+function deferredLines(ports: Pick<Ports, 'registry'>, run: Run, { policy, lines }: LoadedPlan): ReadonlyMap<string, string> {
   if (!run.options.afterMerge) return new Map();
   return new Map(
     lines.flatMap((line): [string, string][] => {
@@ -124,14 +124,20 @@ function deferredLines(ports: Ports, run: Run, { policy, lines }: LoadedPlan): R
   );
 }
 
-const shortSecretWarnings = (ports: Ports): Problem[] =>
+const shortSecretWarnings = (ports: Pick<Ports, 'redactor'>): Problem[] =>
   ports.redactor.shortNames().map((name) => ({ code: 'SECRET_SHORT', message: `${name} is shorter than four characters: it cannot be masked.` }));
 
 /**
  * Creates or updates each line's ledger item before the line starts, so fencing covers it (P4). `wrote` keeps the environments that the line
  * targeted earlier, so removing those resources still requires approval.
  */
-function ledgerLineWriter(ports: Ports, run: Run, tenure: Tenure, ledger: readonly LedgerLine[], policy: Policy): (spec: LineSpec) => Promise<void> {
+function ledgerLineWriter(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  tenure: Tenure,
+  ledger: readonly LedgerLine[],
+  policy: Policy,
+): (spec: LineSpec) => Promise<void> {
   const known = new Map(ledger.map((line) => [line.line, line]));
   return async ({ id, adapter, op, needs, writes, redeploy }) => {
     if (redeploy) return;
@@ -149,7 +155,7 @@ function ledgerLineWriter(ports: Ports, run: Run, tenure: Tenure, ledger: readon
   };
 }
 
-function specOf(ports: Ports, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
+function specOf(ports: Pick<Ports, 'registry'>, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
   const { id, adapter, op, params, provider, needs } = line;
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
   const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [] };

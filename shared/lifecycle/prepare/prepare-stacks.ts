@@ -10,7 +10,7 @@ import type { EncryptedArtifact, LineSpec, StackSpec } from '../../model/run/run
 import { outputsIn } from '../../plan/references.ts';
 import { environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
-import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
@@ -48,7 +48,7 @@ const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean => entrie
  * plan replaces it only if that plan is approved.
  */
 export async function withStacks(
-  ports: Ports,
+  ports: Pick<Ports, 'registry' | 'table'>,
   run: Run,
   lines: readonly PhaseLine[],
   policy: Policy,
@@ -69,7 +69,11 @@ export async function withStacks(
  * Stores encrypted source archives, so tool jobs need no repository access. A missing or oversized commit fails only the lines that need it;
  * other code host errors are thrown.
  */
-export async function storeSources(ports: Ports, run: Run, commits: readonly string[]): Promise<Pick<Run, 'sources'>> {
+export async function storeSources(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
+  run: Run,
+  commits: readonly string[],
+): Promise<Pick<Run, 'sources'>> {
   const wanted = [...new Set(commits)];
   if (wanted.length === 0) return {};
   const stored: [string, CommitSource][] = [];
@@ -79,7 +83,7 @@ export async function storeSources(ports: Ports, run: Run, commits: readonly str
 
 const lineErrorCodes: ReadonlySet<string> = new Set(['SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'PLAN_MISSING']);
 
-async function storeSource(ports: Ports, run: Run, commit: string): Promise<CommitSource> {
+async function storeSource(ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>, run: Run, commit: string): Promise<CommitSource> {
   try {
     const bytes = await ports.codeHost.archive(run.repository, commit);
     return await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), bytes);
@@ -113,7 +117,7 @@ export async function stacksOfRemoval(
 }
 
 /** The links of each stack, by line id. */
-export function stackLinks(ports: WorkerPorts, lines: readonly ActiveLine[]): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
+export function stackLinks(ports: Pick<Ports, 'registry'>, lines: readonly ActiveLine[]): ReadonlyMap<string, Pick<LineSpec, 'links'>> {
   const stacks = lines.filter((line) => isStack(ports, line));
   const needs = new Map(lines.map((line) => [line.id, line.needs]));
   const references = lines.flatMap(({ params }) => outputsIn(params));

@@ -87,7 +87,7 @@ export async function storeScanSecrets(
   return sealed;
 }
 
-export const credentialVariables = (ports: Ports, users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[]): string[] =>
+export const credentialVariables = (ports: Pick<Ports, 'registry'>, users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[]): string[] =>
   users.flatMap((at) => credentialsOf(opOf(ports, at), at.provider as ProviderBlock).map(({ variable }) => variable));
 
 async function resolveAndStore(
@@ -106,7 +106,7 @@ async function resolveAndStore(
  * conditional, so a slow step cannot replace a salt in use.
  * @throws RetryLater if another step stored a set meanwhile.
  */
-async function store(ports: Ports, run: Run, set: SecretSet): Promise<void> {
+async function store(ports: Pick<Ports, 'keys' | 'table' | 'clock' | 'ids'>, run: Run, set: SecretSet): Promise<void> {
   const key = runSecretsKey(run.id);
   const found = await ports.table.get(key);
   const salt = found?.['salt'] ?? freshSalt(ports.keys.sealing);
@@ -121,7 +121,7 @@ async function store(ports: Ports, run: Run, set: SecretSet): Promise<void> {
 const cleanUpByPhase = { awaiting: 'plan', waiting: 'wait', done: 'end' } as const;
 
 /** A step that outlived its claim may have stored secrets after the run paused or ended. Deletes them and throws RetryLater in that case. */
-async function deleteIfRunStopped(ports: Ports, { id }: Run): Promise<void> {
+async function deleteIfRunStopped(ports: Pick<Ports, 'table' | 'ids'>, { id }: Run): Promise<void> {
   const now = await readRun(ports.table, id);
   const after = now && cleanUpByPhase[now.phase as keyof typeof cleanUpByPhase];
   if (!now || !after) return;

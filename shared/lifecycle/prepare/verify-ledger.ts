@@ -10,7 +10,7 @@ import { latestKey, parseReceipt } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { scopePath } from '../../table/keys.ts';
 
-async function newestReceipt(ports: Ports, run: Run): Promise<LatestReceipt | undefined> {
+async function newestReceipt(ports: Pick<Ports, 'objects'>, run: Run): Promise<LatestReceipt | undefined> {
   const stored = await ports.objects.get(latestKey(scopePath(runAddress(run))));
   return stored && parseReceipt(stored.body);
 }
@@ -19,7 +19,7 @@ async function newestReceipt(ports: Ports, run: Run): Promise<LatestReceipt | un
  * Checks that the scope's latest receipt, head and ledger are readable, so damaged or missing state is never mistaken for an empty scope.
  * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION, LEDGER_LOST.
  */
-export async function verifyScopeReadable(ports: Ports, run: Run): Promise<void> {
+export async function verifyScopeReadable(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<void> {
   const receipt = await newestReceipt(ports, run);
   await readLedger(ports.table, runScope(run));
   if (!(await readHead(ports.table, runScope(run))) && receipt) throw ledgerLost(run, receipt, []);
@@ -29,7 +29,7 @@ export async function verifyScopeReadable(ports: Ports, run: Run): Promise<void>
  * Checks that every non-empty line of the latest receipt is still in the ledger. Call under the lease.
  * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION, LEDGER_LOST.
  */
-export async function verifyLedgerComplete(ports: Ports, run: Run): Promise<void> {
+export async function verifyLedgerComplete(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<void> {
   const receipt = await newestReceipt(ports, run);
   if (!receipt) return;
   const stored = new Set((await readLedger(ports.table, runScope(run))).map(({ line }) => line));

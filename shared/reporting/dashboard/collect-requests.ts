@@ -27,7 +27,7 @@ interface IssueContext {
  * @returns all of the repository's requests and the time of the newest processed edit.
  */
 export async function collectDashboardRequests(
-  ports: Ports,
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   { issues, repository, issue, item }: IssueContext,
 ): Promise<{ readonly requests: readonly DashboardRequest[]; readonly looked?: string }> {
   const edits = await issues.edits(repository, issue.number, item.looked === undefined ? undefined : withOverlap(item.looked));
@@ -51,7 +51,11 @@ export async function collectDashboardRequests(
  * Accepts markers with a known row and a current or past sequence number. A forged high number would make later checkboxes unusable. A number
  * that the App wrote itself is valid even if its earlier requests have expired.
  */
-async function loadMarkerValidator({ table }: Ports, { id }: Repository, edits: readonly IssueEdit[]): Promise<(marker: CheckboxMarker) => boolean> {
+async function loadMarkerValidator(
+  { table }: Pick<Ports, 'table'>,
+  { id }: Repository,
+  edits: readonly IssueEdit[],
+): Promise<(marker: CheckboxMarker) => boolean> {
   const rows = new Set((await readRows(table, id)).map(({ plan, environment, line }) => JSON.stringify([plan, environment, line])));
   const checkboxNumbers = currentCheckboxNumbers(await readDashboardRequests(table, id));
   const wrote = new Set(edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '') : [])).map(({ marker }) => formatCheckboxMarker(marker)));
@@ -72,7 +76,11 @@ const wake = ({ queues }: Pick<Ports, 'queues'>, repository: Repository, id: str
   queues.control({ format: controlFormat.dashboard, look: 'dashboard', tick: `${dashboardRequestPrefix}${id}`, group: repository.id });
 
 /** Records checked checkboxes whose author is not in the edit history. They start nothing until the author is known. */
-async function recordUnattributed(ports: Ports, { repository, issue }: IssueContext, isOurs: (marker: CheckboxMarker) => boolean): Promise<void> {
+async function recordUnattributed(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  { repository, issue }: IssueContext,
+  isOurs: (marker: CheckboxMarker) => boolean,
+): Promise<void> {
   const known = new Set((await readDashboardRequests(ports.table, repository.id)).map(formatCheckboxMarker));
   const unknown = parseCheckboxes(issue.body).filter(({ marker, ticked }) => ticked && isOurs(marker) && !known.has(formatCheckboxMarker(marker)));
   for (const { marker } of unknown.slice(0, maxRequestsPerUpdate)) await recordDashboardRequest(ports, repository.id, marker, { at: issue.updatedAt });
@@ -83,7 +91,7 @@ const attributionTimeoutMs = 15 * 60_000;
 
 /** Expires requests whose author is still unknown after the timeout, which clears their checkboxes. `waits` is true if any unattributed request remains. */
 export async function expireUnattributed(
-  ports: Ports,
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
   requests: readonly DashboardRequest[],
 ): Promise<{ readonly requests: readonly DashboardRequest[]; readonly waits: boolean }> {
   const now = ports.clock.now();

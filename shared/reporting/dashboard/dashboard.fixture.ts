@@ -6,42 +6,42 @@ import type { Row } from '../../store/dashboard/row.ts';
 
 /** A harness with a dashboard. Pushes deploy to `production` and to the unprotected `staging`. */
 export function harnessWithDashboard(staging = '{}'): Harness {
-  const bench = createHarness('deployed');
-  enableDashboard(bench, staging);
-  return bench;
+  const harness = createHarness('deployed');
+  enableDashboard(harness, staging);
+  return harness;
 }
 
-export const enableDashboard = (bench: Harness, staging = '{}'): void => setPolicy(bench, staging);
+export const enableDashboard = (harness: Harness, staging = '{}'): void => setPolicy(harness, staging);
 
 /** Sets the policy for the default branch and for later pushes. */
-export function setPolicy(bench: Harness, staging: string, dashboard = '{enabled: true}'): void {
-  policies.set(bench, `version: 1\nevents: {push: [staging]}\nenvironments: {staging: ${staging}}\ndashboard: ${dashboard}\n`);
-  const tip = bench.code.tips.get('main') ?? commitOf('base');
-  bench.code.tips.set('main', tip);
-  bench.code.commit(tip, 'lockkeeper.yaml', policies.get(bench) ?? '');
+export function setPolicy(harness: Harness, staging: string, dashboard = '{enabled: true}'): void {
+  policies.set(harness, `version: 1\nevents: {push: [staging]}\nenvironments: {staging: ${staging}}\ndashboard: ${dashboard}\n`);
+  const tip = harness.code.tips.get('main') ?? commitOf('base');
+  harness.code.tips.set('main', tip);
+  harness.code.commit(tip, 'lockkeeper.yaml', policies.get(harness) ?? '');
 }
 const policies = new WeakMap<Harness, string>();
 
 /** Pushes a commit and drains the queues. */
-export async function pushed(bench: Harness, commit: string, changes: readonly object[]): Promise<void> {
-  bench.clock.advance(1000);
-  bench.code.history.push(commitOf(commit));
-  bench.code.commit(commitOf(commit), 'lockkeeper.yaml', policies.get(bench) ?? '');
-  bench.code.commit(commitOf(commit), planPath, planOf(changes, { environments: ['staging'] }));
-  await bench.push(commit);
-  await bench.quiet();
+export async function pushed(harness: Harness, commit: string, changes: readonly object[]): Promise<void> {
+  harness.clock.advance(1000);
+  harness.code.history.push(commitOf(commit));
+  harness.code.commit(commitOf(commit), 'lockkeeper.yaml', policies.get(harness) ?? '');
+  harness.code.commit(commitOf(commit), planPath, planOf(changes, { environments: ['staging'] }));
+  await harness.push(commit);
+  await harness.quiet();
 }
 
 /** Edits the issue and delivers the webhook. */
-export async function edited(bench: Harness, login: string, change: (body: string) => string): Promise<void> {
-  const { number } = theIssue(bench);
-  bench.code.issues.edit(number, login, change);
-  await sendIssueEvent(bench, login);
+export async function edited(harness: Harness, login: string, change: (body: string) => string): Promise<void> {
+  const { number } = theIssue(harness);
+  harness.code.issues.edit(number, login, change);
+  await sendIssueEvent(harness, login);
 }
 
-export async function sendIssueEvent(bench: Harness, login = 'mona', action: 'edited' | 'closed' | 'deleted' = 'edited'): Promise<void> {
-  const { number } = theIssue(bench);
-  await bench.happens({ format: 7, event: 'issues', action, repository, sender: { login, type: 'User' }, issue: { number } });
+export async function sendIssueEvent(harness: Harness, login = 'mona', action: 'edited' | 'closed' | 'deleted' = 'edited'): Promise<void> {
+  const { number } = theIssue(harness);
+  await harness.happens({ format: 7, event: 'issues', action, repository, sender: { login, type: 'User' }, issue: { number } });
 }
 
 /** Selects the first checkbox of a kind. */
@@ -50,11 +50,11 @@ export const selecting =
   (body: string): string =>
     body.replace(new RegExp(`- \\[ \\] ([^\\r\\n]*<!-- lockkeeper:${box} )`), '- [x] $1');
 
-export const theIssue = (bench: Harness) =>
-  bench.code.issues.kept.find(({ ours, gone, open }) => ours && !gone && open) ?? bench.code.issues.kept[0] ?? { number: 0 };
-export const bodyNow = (bench: Harness): string => bench.code.issues.body(theIssue(bench).number);
-export const boxesNow = (bench: Harness) => parseCheckboxes(bodyNow(bench));
-export const issueNow = (bench: Harness): IssueItem => issueItemOf(bench.memory.items().find(({ sk }) => sk === 'ISSUE')) as IssueItem;
-export const rowsNow = (bench: Harness): Row[] => bench.memory.items().filter(({ sk }) => sk.startsWith('ROW#')) as unknown as Row[];
-export const requestsNow = (bench: Harness): DashboardRequest[] =>
-  bench.memory.items().filter(({ sk }) => sk.startsWith('TICK#')) as unknown as DashboardRequest[];
+export const theIssue = (harness: Harness) =>
+  harness.code.issues.kept.find(({ ours, gone, open }) => ours && !gone && open) ?? harness.code.issues.kept[0] ?? { number: 0 };
+export const bodyNow = (harness: Harness): string => harness.code.issues.body(theIssue(harness).number);
+export const boxesNow = (harness: Harness) => parseCheckboxes(bodyNow(harness));
+export const issueNow = (harness: Harness): IssueItem => issueItemOf(harness.memory.items().find(({ sk }) => sk === 'ISSUE')) as IssueItem;
+export const rowsNow = (harness: Harness): Row[] => harness.memory.items().filter(({ sk }) => sk.startsWith('ROW#')) as unknown as Row[];
+export const requestsNow = (harness: Harness): DashboardRequest[] =>
+  harness.memory.items().filter(({ sk }) => sk.startsWith('TICK#')) as unknown as DashboardRequest[];

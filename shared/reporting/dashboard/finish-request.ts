@@ -6,7 +6,7 @@ import { isDashboardRun } from '../../model/run/run.ts';
 import { problemText } from '../../render/github/sections.ts';
 import { prose } from '../../render/text/escape.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import type { DashboardRequest } from '../../store/dashboard/dashboard-request.ts';
 import { updateDashboardRequest } from '../../store/dashboard/request-store.ts';
 import { readLinesOfRound, readRun } from '../../store/runs/run-store.ts';
@@ -15,7 +15,7 @@ import { readRequesters } from './requesters.ts';
 import { rescanRow } from './rescan-after-run.ts';
 
 /** Ends a request as refused or expired, and stores the message for the requester. */
-export async function refuseDashboardRequest(ports: Ports, request: DashboardRequest, problem: Problem): Promise<void> {
+export async function refuseDashboardRequest(ports: BasePorts & Pick<Ports, 'redactor'>, request: DashboardRequest, problem: Problem): Promise<void> {
   ports.log.info('dashboard request refused', { repository: request.repository, box: request.box, code: problem.code });
   await updateDashboardRequest(ports, request, { state: problem.code === 'EXPIRED' ? 'expired' : 'refused', say: requestResultText(ports, request, problem) });
 }
@@ -32,7 +32,7 @@ function requestResultText(ports: Pick<Ports, 'redactor'>, { box, plan, environm
  * Finishes a request once its run awaits approval or ends. Stores a message for the requester if there was a problem, and rescans the row if
  * the run did not succeed.
  */
-export async function finishDashboardRequest(ports: Ports, tick: DashboardRequest): Promise<void> {
+export async function finishDashboardRequest(ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor'>, tick: DashboardRequest): Promise<void> {
   const run = tick.started === undefined ? undefined : await readRun(ports.table, tick.started);
   if (!run) return;
   if (isAwaitingApproval(run) && tick.state === 'working') return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));

@@ -17,7 +17,12 @@ import { rowKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
 /** Loads everything needed to render the dashboard. */
-export async function loadDashboard(ports: Ports, repository: Repository, policy: Policy, requests: readonly DashboardRequest[]): Promise<DashboardData> {
+export async function loadDashboard(
+  ports: Pick<Ports, 'stackName' | 'table' | 'clock' | 'ids'>,
+  repository: Repository,
+  policy: Policy,
+  requests: readonly DashboardRequest[],
+): Promise<DashboardData> {
   const rows = await loadRows(ports, repository, policy);
   const lastRescan = requests.filter(({ box, state }) => box === 'rescan' && state === 'done').reduce<DashboardRequest | undefined>(newer, undefined);
   return {
@@ -37,7 +42,7 @@ export async function loadDashboard(ports: Ports, repository: Repository, policy
 const newer = (a: DashboardRequest | undefined, b: DashboardRequest): DashboardRequest => (a && a.at >= b.at ? a : b);
 
 /** Returns the stored rows, plus empty rows for plans in policy that have not been scanned. Drops references to finished runs. */
-async function loadRows(ports: Ports, repository: Repository, policy: Policy): Promise<Row[]> {
+async function loadRows(ports: Pick<Ports, 'table' | 'ids'>, repository: Repository, policy: Policy): Promise<Row[]> {
   const known = await Promise.all((await readRows(ports.table, repository.id)).map((row) => withoutFinishedRun(ports, row)));
   const names = new Set(known.map(nameOf));
   const { defaultBranch } = repository;
@@ -50,7 +55,7 @@ async function loadRows(ports: Ports, repository: Repository, policy: Policy): P
 
 const nameOf = ({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>): string => JSON.stringify([plan, environment, line]);
 
-async function withoutFinishedRun(ports: Ports, row: Row): Promise<Row> {
+async function withoutFinishedRun(ports: Pick<Ports, 'table' | 'ids'>, row: Row): Promise<Row> {
   if (!row.open) return row;
   const run = await readRun(ports.table, row.open.run);
   if (run && !hasEnded(run)) return row;
@@ -60,11 +65,11 @@ async function withoutFinishedRun(ports: Ports, row: Row): Promise<Row> {
 }
 
 /** A concurrent update to the row takes precedence. */
-async function clearOpenRun(ports: Ports, { repository, plan, environment, version: known }: Row): Promise<void> {
+async function clearOpenRun(ports: Pick<Ports, 'table' | 'ids'>, { repository, plan, environment, version: known }: Row): Promise<void> {
   await write(ports, rowKey(repository, plan, environment), (version) => ({ set: { version }, remove: ['open'] }), equal('version', known));
 }
 
-async function freezesOf(ports: Ports, { id }: Repository, rows: readonly Row[]) {
+async function freezesOf(ports: Pick<Ports, 'table' | 'clock'>, { id }: Repository, rows: readonly Row[]) {
   const environments = [...new Set(rows.map(({ environment }) => environment))].sort();
   const found = await Promise.all(environments.map((environment) => readFreeze(ports, id, environment)));
   return found.flatMap((freeze) => freeze ?? []);

@@ -12,7 +12,7 @@ const maxResultsPerComment = 10;
  * could trigger unlimited comments.
  */
 export async function notifyRequesters(
-  ports: Ports,
+  ports: Pick<Ports, 'codeHost'>,
   { repository, number }: { readonly repository: Repository; readonly number: number },
   requests: readonly DashboardRequest[],
 ): Promise<void> {

@@ -12,7 +12,11 @@ import { isNewerOpen, isShownOnDashboard, recordOpenRun, rowAddressOf, toOpenRun
 import { countByKind, countedAs, stableSource, truncateChanges } from './row-changes.ts';
 
 /** Shows a plan that awaits approval as pending changes. For a run started from the dashboard, the row already has them. `lines` must be masked. */
-export async function recordPlanOnDashboard(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<void> {
+export async function recordPlanOnDashboard(
+  ports: Pick<Ports, 'objects' | 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+  lines: readonly RunLine[],
+): Promise<void> {
   if (!isShownOnDashboard(run)) return;
   const fence = (await readHead(ports.table, runScope(run)))?.settled?.fence ?? 0;
   const source = { run: run.id, commit: run.commit, asOf: { fence, at: run.startedAt } };
@@ -22,7 +26,13 @@ export async function recordPlanOnDashboard(ports: Ports, run: Run, lines: reado
   for (const line of lines) if (line.spec.stack) await putPlanned(ports, run, { ...rowAddressOf(run), line: line.spec.id }, [line], source);
 }
 
-async function putPlanned(ports: Ports, run: Run, at: RowAddress, lines: readonly RunLine[], source: Source): Promise<void> {
+async function putPlanned(
+  ports: Pick<Ports, 'objects' | 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+  at: RowAddress,
+  lines: readonly RunLine[],
+  source: Source,
+): Promise<void> {
   const digest = await storeEffects(ports.objects, effectsOf(lines));
   const open = toOpenRun(run, 'asking');
   await updateRow(ports, at, (before) => {

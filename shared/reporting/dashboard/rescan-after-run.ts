@@ -2,7 +2,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { failedOnDrift, invalidatesRow, leftStateUnknown } from '../../store/dashboard/run-outcome.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
 import { affectsDashboard } from './record-run.ts';
@@ -11,7 +11,7 @@ import { affectsDashboard } from './record-run.ts';
  * Starts a scan if the run left the row's state unknown. Call after releasing the lease, or the scan's results are discarded. The scan id
  * derives from the run id, so this is idempotent.
  */
-export async function rescanAfterRun(ports: Ports, run: Run, report: RunReport): Promise<void> {
+export async function rescanAfterRun(ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>, run: Run, report: RunReport): Promise<void> {
   const removed = report.status === 'complete' && invalidatesRow(report);
   if (!removed && !leftStateUnknown(report) && !isBlockedByDrift(run, report)) return;
   if (await affectsDashboard(ports, run, report)) await rescanRow(ports, run);
@@ -21,20 +21,23 @@ export async function rescanAfterRun(ports: Ports, run: Run, report: RunReport):
 const isBlockedByDrift = ({ options }: Run, report: RunReport): boolean => failedOnDrift(report) && options.ticked === undefined;
 
 /** Repeats {@link rescanAfterRun} from the stored report, in case a crash interrupted it. */
-export async function rescanFromStoredReport(ports: Ports, run: Run): Promise<void> {
+export async function rescanFromStoredReport(ports: BasePorts & Pick<Ports, 'objects' | 'codeHost'>, run: Run): Promise<void> {
   if (run.report === undefined || (!run.board && !isRemoval(run.kind) && run.kind !== 'recover')) return;
   const stored = await ports.objects.get(run.report);
   if (stored) await rescanAfterRun(ports, run, JSON.parse(stored.body) as RunReport);
 }
 
 /** Starts at most one scan per run to refresh its row. Uses the default branch's tip, or the run's commit if GitHub is unavailable. */
-export async function rescanRow(ports: Ports, { id, repository, plan, environment, commit, options }: Run): Promise<void> {
+export async function rescanRow(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'queues' | 'clock' | 'ids'>,
+  { id, repository, plan, environment, commit, options }: Run,
+): Promise<void> {
   const person = options.ticked?.by;
   const scan = { by: 'person', slot: id, ...(person === undefined ? {} : { person }) } as const;
   await startScan(ports, { repository, plan: { name: plan.name, path: plan.path }, environment, commit: (await tipOf(ports, repository)) ?? commit, scan });
 }
 
-async function tipOf(ports: Ports, repository: Run['repository']): Promise<string | undefined> {
+async function tipOf(ports: Pick<Ports, 'codeHost'>, repository: Run['repository']): Promise<string | undefined> {
   try {
     return await ports.codeHost.defaultTip(repository);
   } catch (error) {

@@ -5,23 +5,23 @@ import { bodyNow, edited, enableDashboard, issueNow, pushed, requestsNow, select
 
 let before: string;
 
-async function setUp(bench: Harness): Promise<void> {
-  enableDashboard(bench);
-  await pushed(bench, 'one', [{ id: 'a', things: { x: '1' } }]);
-  before = bodyNow(bench);
+async function setUp(harness: Harness): Promise<void> {
+  enableDashboard(harness);
+  await pushed(harness, 'one', [{ id: 'a', things: { x: '1' } }]);
+  before = bodyNow(harness);
 }
 
 /** An unauthorized user selects a checkbox and edits the text. The request must be refused once and the body restored. */
-async function unauthorizedEdit(bench: Harness): Promise<void> {
-  await edited(bench, 'kim', (body) => `${selecting('rescan')(body)}\r\nhello`);
-  await bench.quiet();
-  for (let times = 0; times < 6 && (issueNow(bench).dirty !== undefined || requestsNow(bench).some(({ state }) => state === 'asked')); times += 1)
-    await bench.sweep();
-  expect(requestsNow(bench)).toMatchObject([{ box: 'rescan', by: { login: 'kim' }, state: 'refused', told: true }]);
-  expect(issueNow(bench).dirty).toBeUndefined();
-  expect(bodyNow(bench).replace('no="1"', 'no="0"')).toBe(before);
-  expect(bench.code.issues.kept).toHaveLength(1);
-  const told = [...bench.code.comments].filter(([, body]) => body.includes('@kim'));
+async function unauthorizedEdit(harness: Harness): Promise<void> {
+  await edited(harness, 'kim', (body) => `${selecting('rescan')(body)}\r\nhello`);
+  await harness.quiet();
+  for (let times = 0; times < 6 && (issueNow(harness).dirty !== undefined || requestsNow(harness).some(({ state }) => state === 'asked')); times += 1)
+    await harness.sweep();
+  expect(requestsNow(harness)).toMatchObject([{ box: 'rescan', by: { login: 'kim' }, state: 'refused', told: true }]);
+  expect(issueNow(harness).dirty).toBeUndefined();
+  expect(bodyNow(harness).replace('no="1"', 'no="0"')).toBe(before);
+  expect(harness.code.issues.kept).toHaveLength(1);
+  const told = [...harness.code.comments].filter(([, body]) => body.includes('@kim'));
   expect(told).toHaveLength(1);
 }
 

@@ -7,7 +7,7 @@ import { hasDashboard } from '../../policy/policy.ts';
 import type { HostIssues, Issue, Repository } from '../../ports/code-host.ts';
 import { all, equal, has, present } from '../../ports/condition.ts';
 import { renderDashboard, renderDisabledDashboard } from '../../render/dashboard/dashboard.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { isActiveRequest } from '../../store/dashboard/dashboard-request.ts';
 import { type IssueItem, issueItemOf } from '../../store/dashboard/issue-item.ts';
 import { debounceSeconds, markDashboardDirty } from '../../store/dashboard/mark-dirty.ts';
@@ -29,7 +29,7 @@ import { countIssueWrite, nextWriteAt } from './rate-limit.ts';
  * harmless, because an up-to-date body is not rewritten.
  * @throws RetryLater if another writer has the claim or the rate limit applies.
  */
-export async function updateDashboardIssue(ports: Ports, repositoryId: string): Promise<void> {
+export async function updateDashboardIssue(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, repositoryId: string): Promise<void> {
   const item = issueItemOf(await ports.table.get(issueKey(repositoryId)));
   if (item?.dirty === undefined) return;
   const now = ports.clock.now();
@@ -46,7 +46,7 @@ export async function updateDashboardIssue(ports: Ports, repositoryId: string): 
 }
 
 /** Stops a stalled writer from overwriting a newer body. @throws RetryLater if the claim could expire during the write. */
-function assertClaimValid({ clock, timing }: Ports, { writing = 0 }: IssueItem): void {
+function assertClaimValid({ clock, timing }: Pick<Ports, 'clock' | 'timing'>, { writing = 0 }: IssueItem): void {
   if (clock.now() + timing.httpTimeout > writing) throw new RetryLater('the claim on the dashboard update is about to expire', 0);
 }
 
@@ -59,7 +59,7 @@ type UpdateResult = Partial<Pick<IssueItem, 'number' | 'looked' | 'problem' | 'w
   readonly retry?: 'soon' | 'sweep';
 };
 
-async function claim(ports: Ports, item: IssueItem, now: number): Promise<IssueItem> {
+async function claim(ports: Pick<Ports, 'table' | 'ids' | 'timing'>, item: IssueItem, now: number): Promise<IssueItem> {
   const writing = now + ports.timing.functionTimeout + claimMargin;
   const unmoved = item.version === undefined ? present : equal('version', item.version);
   // mutation-point: dashboard.claim
@@ -68,7 +68,7 @@ async function claim(ports: Ports, item: IssueItem, now: number): Promise<IssueI
   return { ...item, writing, version: result.writeId };
 }
 
-async function publish(ports: Ports, item: IssueItem): Promise<UpdateResult> {
+async function publish(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, item: IssueItem): Promise<UpdateResult> {
   const { issues } = ports.codeHost;
   const repository = await ports.codeHost.repository(item.repository);
   if (!issues || repository?.id !== item.repository.id) return {};
@@ -114,7 +114,7 @@ async function publish(ports: Ports, item: IssueItem): Promise<UpdateResult> {
 }
 
 /** Returns undefined if the policy is invalid. The run for the commit that fixes it marks the dashboard dirty again. */
-async function policyOrNone(ports: Ports, repository: Repository): Promise<Policy | undefined> {
+async function policyOrNone(ports: Pick<Ports, 'codeHost' | 'log' | 'timing'>, repository: Repository): Promise<Policy | undefined> {
   try {
     const policy = await loadPolicy(ports, repository);
     return policy;
@@ -145,7 +145,7 @@ async function rewrite(issues: HostIssues, repository: Repository, issue: Issue,
 }
 
 /** Records ISSUES_OFF instead of failing. The next change tries again. */
-function handleIssuesDisabled(ports: Ports, item: IssueItem, error: unknown): UpdateResult {
+function handleIssuesDisabled(ports: Pick<Ports, 'redactor' | 'clock' | 'log'>, item: IssueItem, error: unknown): UpdateResult {
   const { code, message } = problemOf(error);
   if (!(error instanceof LockkeeperError) || code !== 'ISSUES_OFF') throw error;
   ports.log.warn('cannot write the dashboard issue', { repository: item.repository.id, code, why: ports.redactor.mask(message) });
@@ -156,7 +156,12 @@ function handleIssuesDisabled(ports: Ports, item: IssueItem, error: unknown): Up
  * Releases the claim and clears the dirty flag, or queues another update if more has changed. A writer that lost its claim may have
  * overwritten a newer body or created a duplicate issue, so it marks the dashboard dirty again.
  */
-async function finish(ports: Ports, claimed: IssueItem, mark: string, { retry, ...shown }: UpdateResult): Promise<void> {
+async function finish(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  claimed: IssueItem,
+  mark: string,
+  { retry, ...shown }: UpdateResult,
+): Promise<void> {
   const key = issueKey(claimed.repository.id);
   const over = [...(shown.problem ? [] : ['problem']), ...(shown.off === undefined && shown.number !== undefined ? ['off'] : [])];
   const ours = equal('version', claimed.version as string);
@@ -176,13 +181,13 @@ async function finish(ports: Ports, claimed: IssueItem, mark: string, { retry, .
   await ports.queues.control({ format: controlFormat.dashboard, look: 'dashboard', group: claimed.repository.id }, retry ? pollSeconds : debounceSeconds);
 }
 
-async function releaseClaim(ports: Ports, claimed: IssueItem): Promise<void> {
+async function releaseClaim(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, claimed: IssueItem): Promise<void> {
   const freed = await write(ports, issueKey(claimed.repository.id), { remove: ['writing'] }, equal('version', claimed.version as string));
   if (!freed.won) await recoverFromLostClaim(ports, claimed);
 }
 
 /** Forgets the issue number only if a duplicate may have been created. Otherwise the number is kept, since it works even if the label was removed. */
-async function recoverFromLostClaim(ports: Ports, { repository, number }: IssueItem): Promise<void> {
+async function recoverFromLostClaim(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, { repository, number }: IssueItem): Promise<void> {
   if (number === undefined) await write(ports, issueKey(repository.id), { remove: ['number'] }, present);
   await markDashboardDirty(ports, repository);
 }

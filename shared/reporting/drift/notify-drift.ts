@@ -22,7 +22,7 @@ export async function notifyNewDrift(ports: Ports, run: Run, findings: Findings,
 }
 
 async function announce(
-  ports: Ports,
+  ports: Pick<Ports, 'bus' | 'log'>,
   run: Run,
   { repository, plan, environment, scope, commit }: Findings,
   newDrift: readonly LineFinding[],

@@ -31,7 +31,7 @@ export async function publishFindings(ports: Ports, run: Run, findings: Findings
 }
 
 /** Rereads the drift states, because a concurrent scan or run may have notified or resolved the drift. */
-async function findUnnotified(ports: Ports, scope: string, lines: readonly LineFinding[]): Promise<LineFinding[]> {
+async function findUnnotified(ports: Pick<Ports, 'table'>, scope: string, lines: readonly LineFinding[]): Promise<LineFinding[]> {
   if (lines.every(({ news }) => news === undefined)) return [];
   const now = await readDriftStates(ports.table, scope);
   return lines.flatMap((line) => {
@@ -42,7 +42,12 @@ async function findUnnotified(ports: Ports, scope: string, lines: readonly LineF
 }
 
 /** Deletes the drift state of lines that are no longer in the plan. */
-async function deleteRemovedLines(ports: Ports, scope: string, known: ReadonlyMap<string, DriftState>, { lines, startedAt }: Findings): Promise<void> {
+async function deleteRemovedLines(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  scope: string,
+  known: ReadonlyMap<string, DriftState>,
+  { lines, startedAt }: Findings,
+): Promise<void> {
   const current = new Set(lines.map(({ id }) => id));
   await inBatches(
     [...known.values()].filter(({ line, at }) => !current.has(line) && at <= startedAt),

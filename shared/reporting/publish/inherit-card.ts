@@ -13,7 +13,7 @@ import { readPublishedIds } from './published.ts';
  * Reuses the Slack card of a superseded request that had the same effects, so approvers see one card. Call before ending the older run, so its
  * result is not shown there. Safe to repeat after a crash.
  */
-export async function inheritCard(ports: Ports, run: Run): Promise<void> {
+export async function inheritCard(ports: Pick<Ports, 'objects' | 'chat' | 'table' | 'clock' | 'ids'>, run: Run): Promise<void> {
   if (!ports.chat || !run.slack || (await readPosted(ports, run, cardPurpose))) return;
   const older = (await readPublishedIds(ports, run)).card?.run;
   if (older === undefined || older === run.id) return;
@@ -27,7 +27,7 @@ export async function inheritCard(ports: Ports, run: Run): Promise<void> {
 }
 
 /** Whether the older run still awaits approval for the same effects. */
-async function sameEffects(ports: Ports, run: Run, older: Run): Promise<boolean> {
+async function sameEffects(ports: Pick<Ports, 'objects'>, run: Run, older: Run): Promise<boolean> {
   if (!older.question || older.honoured?.q === older.question.q || !isAwaitingApproval(older)) return false;
   const [now, before] = await Promise.all([approvalRequestOf(run), older.question].map(({ digest }) => findPlanDocument(ports.objects, digest)));
   if (!now?.document || !before?.document || now.document.kind !== before.document.kind) return false;

@@ -2,14 +2,18 @@ import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { followsBranch } from '../../model/run/run.ts';
 import { mergeCommentMarker, renderComment } from '../../render/github/comment.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readPublishedIds, savePublishedIds, tryPublish, withInstallationName } from './published.ts';
 
 /**
  * Posts a pushed commit's approval request and result on the pull request that merged it. The number is looked up each time and never stored
  * on the run, because a run of a closed pull request becomes a destroy.
  */
-export async function commentOnMergedPullRequest(ports: Ports, run: Run, report: RunReport): Promise<void> {
+export async function commentOnMergedPullRequest(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  run: Run,
+  report: RunReport,
+): Promise<void> {
   const host = ports.codeHost.surfaces;
   if (!host || run.pullRequest !== undefined || !followsBranch(run) || !hasRequestedApproval(run)) return;
   const { told } = await readPublishedIds(ports, run);

@@ -12,7 +12,7 @@ import { prose } from '../../render/text/escape.ts';
 import { lockWaits } from '../../render/text/lock-waits.ts';
 import { waitsForManualStep } from '../../render/text/outcome.ts';
 import { shorten } from '../../render/text/shorten.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { watchCodeHost } from '../../store/runs/host-outage.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
 import { readRun, saveRun } from '../../store/runs/run-store.ts';
@@ -39,7 +39,7 @@ export async function publish(ports: Ports, run: Run, report: RunReport): Promis
 }
 
 /** Plans, recoveries, scans and runs of uncommitted plan files are not published to GitHub. */
-const isPublished = (ports: Ports, run: Run): boolean =>
+const isPublished = (ports: Pick<Ports, 'codeHost'>, run: Run): boolean =>
   ports.codeHost.surfaces !== undefined && kindTraits[initialKind(run.intent)].check !== 'none' && run.plan.object === undefined;
 
 /** Such runs post no comment and only complete a check they already started. */
@@ -53,7 +53,7 @@ function ownsCheck(run: Run, { check }: PublishedIds): boolean {
 }
 
 /** A prune posts its own comment, and its own check if it requires approval. The scope's comment and check are unchanged. */
-async function showPruned(ports: Ports, run: Run, report: RunReport): Promise<void> {
+async function showPruned(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, run: Run, report: RunReport): Promise<void> {
   const { pullRequest } = run;
   if (run.gated)
     await tryPublish(ports, run, async () => {
@@ -68,7 +68,7 @@ async function showPruned(ports: Ports, run: Run, report: RunReport): Promise<vo
 }
 
 /** Dashboard requests report on the dashboard. Those that require approval also get their own check. */
-async function showDashboardRequest(ports: Ports, run: Run, report: RunReport): Promise<void> {
+async function showDashboardRequest(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, run: Run, report: RunReport): Promise<void> {
   const { ticked } = run.options;
   if (!ticked || run.question === undefined || run.protects?.length === 0) return;
   await tryPublish(ports, run, async () => {
@@ -84,14 +84,19 @@ async function showDashboardRequest(ports: Ports, run: Run, report: RunReport): 
 }
 
 /** A merge preview has its own check, which is not recorded on the scope. */
-async function showAfterMerge(ports: Ports, run: Run, report: RunReport): Promise<void> {
+async function showAfterMerge(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, run: Run, report: RunReport): Promise<void> {
   await tryPublish(ports, run, async () => {
     const check = { ...renderAfterMerge(withInstallationName(ports, report)), commit: run.commit, externalId: run.id, status: 'completed' as const };
     await ports.codeHost.surfaces?.upsertCheck(run.repository, check);
   });
 }
 
-async function showComment(ports: Ports, run: Run, report: RunReport, known: PublishedIds): Promise<void> {
+async function showComment(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  run: Run,
+  report: RunReport,
+  known: PublishedIds,
+): Promise<void> {
   const { pullRequest } = run;
   if (pullRequest === undefined) return;
   await tryPublish(ports, run, async () => {
@@ -101,12 +106,17 @@ async function showComment(ports: Ports, run: Run, report: RunReport, known: Pub
   });
 }
 
-async function showCheck(ports: Ports, run: Run, report: RunReport, known: PublishedIds): Promise<void> {
+async function showCheck(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  run: Run,
+  report: RunReport,
+  known: PublishedIds,
+): Promise<void> {
   await tryPublish(ports, run, async () => upsertCheck(ports, run, checkOfReport(ports, run, report), known));
 }
 
 /** Branch protection accepts `neutral`, so the check of an apply that waits for a provider stays in progress. */
-function checkOfReport(ports: Ports, run: Run, report: RunReport, note?: string): ShownCheck {
+function checkOfReport(ports: Pick<Ports, 'stackName'>, run: Run, report: RunReport, note?: string): ShownCheck {
   const { conclusion, ...shown } = renderCheck(withInstallationName(ports, report), note);
   if (appliesPlan(report.kind) && report.status === 'partial' && !waitsForManualStep(report) && !hasOwnCheck(run)) return { ...shown, status: 'in_progress' };
   // The commit can still be the pull request's head, or become it again.
@@ -118,14 +128,14 @@ function checkOfReport(ports: Ports, run: Run, report: RunReport, note?: string)
 const hasOwnCheck = (run: Run): boolean => hasSeparateCheck(run.kind) || isDashboardRun(run);
 
 /** Completes the check of a waiting run that was superseded, unless its successor has taken that check over. */
-export async function publishSuperseded(ports: Ports, run: Run, report: RunReport): Promise<void> {
+export async function publishSuperseded(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>, run: Run, report: RunReport): Promise<void> {
   if (!isPublished(ports, run) || hasOwnCheck(run)) return;
   const known = await readPublishedIds(ports, run);
   if (ownsCheck(run, known)) await endCheck(ports, run, report, known);
 }
 
 /** Marks the commit's check as in progress. */
-export async function publishStart(ports: Ports, run: Run): Promise<void> {
+export async function publishStart(ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor'>, run: Run): Promise<void> {
   if (!isPublished(ports, run) || hasOwnCheck(run)) return;
   const known = await readPublishedIds(ports, run);
   await tryPublish(ports, run, async () => {
@@ -134,7 +144,7 @@ export async function publishStart(ports: Ports, run: Run): Promise<void> {
 }
 
 /** Names on the run's check who holds the locks that its lines wait for, and removes the note afterwards. */
-export async function publishLockWaits(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<void> {
+export async function publishLockWaits(ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor'>, run: Run, lines: readonly RunLine[]): Promise<void> {
   if (!isPublished(ports, run) || hasOwnCheck(run) || !lines.some(({ lockWait }) => lockWait)) return;
   const known = await readPublishedIds(ports, run);
   // A destroy opens no check at its start. For any other run, another run's check means that a newer one has taken over.
@@ -172,7 +182,7 @@ const inProgress = (run: Run): OpenCheck =>
 
 type ShownCheck = Omit<Parameters<NonNullable<Ports['codeHost']['surfaces']>['upsertCheck']>[1], 'commit' | 'externalId'>;
 
-async function upsertCheck(ports: Ports, run: Run, shown: ShownCheck, { check: known }: PublishedIds): Promise<void> {
+async function upsertCheck(ports: Pick<Ports, 'codeHost' | 'table' | 'ids'>, run: Run, shown: ShownCheck, { check: known }: PublishedIds): Promise<void> {
   const ofCommit = known?.commit === run.commit ? known : undefined;
   const id = await ports.codeHost.surfaces?.upsertCheck(run.repository, { ...shown, commit: run.commit, externalId: run.id }, ofCommit?.id);
   if (id !== undefined && (id !== ofCommit?.id || ofCommit.run !== run.id))
@@ -180,14 +190,24 @@ async function upsertCheck(ports: Ports, run: Run, shown: ShownCheck, { check: k
 }
 
 /** Completes the check of a run that lost its lease, unless the new holder runs the same commit and so owns the check. */
-export async function publishFencedOut(ports: Ports, run: Run, report: RunReport, holder: string): Promise<void> {
+export async function publishFencedOut(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  run: Run,
+  report: RunReport,
+  holder: string,
+): Promise<void> {
   if (!isPublished(ports, run) || (!appliesPlan(run.kind) && !run.gated)) return;
   if ((await readRun(ports.table, holder))?.commit === run.commit) return;
   await endCheck(ports, run, report, {});
 }
 
 /** Completes an overtaken run's check without changing the scope's stored ids, which now belong to the newer run. */
-async function endCheck(ports: Ports, run: Run, report: RunReport, { check: known }: PublishedIds): Promise<void> {
+async function endCheck(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' | 'redactor'>,
+  run: Run,
+  report: RunReport,
+  { check: known }: PublishedIds,
+): Promise<void> {
   const check = { ...checkOfReport(ports, run, report), commit: run.commit, externalId: run.id };
   const id = known?.commit === run.commit ? known.id : undefined;
   await tryPublish(ports, run, async () => void (await ports.codeHost.surfaces?.upsertCheck(run.repository, check, id)));

@@ -21,16 +21,16 @@ export interface PublishedIds {
   readonly told?: { readonly pullRequest: number; readonly comment: number; readonly run: string };
 }
 
-export async function readPublishedIds(ports: Ports, run: Run): Promise<PublishedIds> {
+export async function readPublishedIds(ports: Pick<Ports, 'table'>, run: Run): Promise<PublishedIds> {
   return ((await ports.table.get(channelKey(runScope(run)))) ?? {}) as PublishedIds;
 }
 
-export async function savePublishedIds(ports: Ports, run: Run, shown: PublishedIds): Promise<void> {
+export async function savePublishedIds(ports: Pick<Ports, 'table' | 'ids'>, run: Run, shown: PublishedIds): Promise<void> {
   await write(ports, channelKey(runScope(run)), { set: { ...shown } }, always);
 }
 
 /** Logs publishing errors instead of failing the run. */
-export async function tryPublish(ports: Ports, run: Run, show: () => Promise<void>): Promise<void> {
+export async function tryPublish(ports: Pick<Ports, 'redactor' | 'table' | 'clock' | 'ids' | 'log'>, run: Run, show: () => Promise<void>): Promise<void> {
   try {
     await show();
   } catch (error) {

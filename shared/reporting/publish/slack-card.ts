@@ -8,7 +8,7 @@ import type { Chat, ChatMessage, ChatMessageRef } from '../../ports/chat.ts';
 import { all, lacks, present } from '../../ports/condition.ts';
 import { type CardContext, openCard } from '../../render/slack/card.ts';
 import { approvedCard, duplicateCard, endedCard } from '../../render/slack/closed-card.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { blockIdOf, cardPurpose, type PostedMessage, postOnce, postWindow, readPosted } from '../../store/runs/post-once.ts';
 import { readCurrentReport } from '../../store/runs/reports.ts';
@@ -69,7 +69,13 @@ export async function refreshClickedCard(ports: Ports, run: Run, clicked: ChatMe
 }
 
 /** Posts or updates the card. Returns its location, or undefined if a newer run now owns it. */
-async function upsertCard(ports: Ports, chat: Chat, run: Run, channel: string, message: ChatMessage): Promise<ChatMessageRef | undefined> {
+async function upsertCard(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>,
+  chat: Chat,
+  run: Run,
+  channel: string,
+  message: ChatMessage,
+): Promise<ChatMessageRef | undefined> {
   const known = await readPosted(ports, run, cardPurpose);
   if (await findNewOwner(ports, known)) return undefined;
   const place = await postOnce(ports, chat, run, cardPurpose, channel, message);
@@ -82,7 +88,11 @@ async function upsertCard(ports: Ports, chat: Chat, run: Run, channel: string, m
   return place;
 }
 
-async function change(ports: Ports, run: Run, render: (facts: CardContext) => Promise<ChatMessage>): Promise<void> {
+async function change(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'chat' | 'redactor'>,
+  run: Run,
+  render: (facts: CardContext) => Promise<ChatMessage>,
+): Promise<void> {
   const { chat } = ports;
   if (!chat || !run.slack || !run.question) return;
   const known = await readPosted(ports, run, cardPurpose);
@@ -98,7 +108,10 @@ async function change(ports: Ports, run: Run, render: (facts: CardContext) => Pr
 }
 
 /** The newer run that took over the card. An interrupted takeover does not count. */
-async function findNewOwner(ports: Ports, known: PostedMessage | undefined): Promise<{ readonly id: string; readonly card: PostedMessage } | undefined> {
+async function findNewOwner(
+  ports: Pick<Ports, 'table'>,
+  known: PostedMessage | undefined,
+): Promise<{ readonly id: string; readonly card: PostedMessage } | undefined> {
   if (known?.passedTo === undefined) return undefined;
   const card = await readPosted(ports, { id: known.passedTo }, cardPurpose);
   return card && { id: known.passedTo, card };
@@ -109,7 +122,7 @@ async function findNewOwner(ports: Ports, known: PostedMessage | undefined): Pro
  * over; that run is then asked to render it again. After a crash in between, the next click repairs the card.
  */
 async function recordCardContent(
-  ports: Ports,
+  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
   run: Run,
   change: { readonly set: { readonly shown: string; readonly ts?: string }; readonly remove?: string[] },
 ) {
@@ -122,7 +135,7 @@ async function recordCardContent(
 }
 
 /** Clears the current owner's content hash and wakes that run, forcing it to render the card again. */
-async function refreshNewOwnersCard(ports: Ports, passed: PostedMessage): Promise<void> {
+async function refreshNewOwnersCard(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, passed: PostedMessage): Promise<void> {
   const by = await findNewOwner(ports, passed);
   if (!by) return;
   if (by.card.passedTo !== undefined) return refreshNewOwnersCard(ports, by.card);
@@ -134,7 +147,12 @@ async function refreshNewOwnersCard(ports: Ports, passed: PostedMessage): Promis
 /** Failed edits are retried with backoff, because a finished run has no further steps that would repair the card. */
 const maxEditRetries = 4;
 
-async function editOrScheduleRetry(ports: Ports, run: Run, { tries = 0 }: PostedMessage, edit: () => Promise<void>): Promise<void> {
+async function editOrScheduleRetry(
+  ports: Pick<Ports, 'table' | 'queues' | 'ids'>,
+  run: Run,
+  { tries = 0 }: PostedMessage,
+  edit: () => Promise<void>,
+): Promise<void> {
   try {
     await edit();
   } catch (error) {
@@ -149,10 +167,10 @@ async function editOrScheduleRetry(ports: Ports, run: Run, { tries = 0 }: Posted
 const transientCodes: ReadonlySet<Code> = new Set(['PROVIDER_AGAIN', 'PROVIDER_TRANSIENT', 'PROVIDER_TIMEOUT']);
 
 /** Searches the channel if the response to the original post was lost. */
-const locateCard = async (ports: Ports, chat: Chat, run: Run, known: PostedMessage) =>
+const locateCard = async (ports: Pick<Ports, 'timing'>, chat: Chat, run: Run, known: PostedMessage) =>
   known.ts === undefined ? chat.find(known.channel, blockIdOf(run, cardPurpose), postWindow(ports, known)) : { channel: known.channel, ts: known.ts };
 
-async function loadCardFacts(ports: Ports, run: Run): Promise<CardContext> {
+async function loadCardFacts(ports: Pick<Ports, 'codeHost' | 'table'>, run: Run): Promise<CardContext> {
   const { check } = await readPublishedIds(ports, run);
   const checkUrl = check?.commit === run.commit ? ports.codeHost.surfaces?.checkUrl(run.repository, check.id) : undefined;
   const repositoryUrl = ports.codeHost.surfaces?.repositoryUrl(run.repository);
@@ -165,7 +183,7 @@ async function loadCardFacts(ports: Ports, run: Run): Promise<CardContext> {
 }
 
 /** Missing Slack credentials are not an error, because several installations may share one policy. */
-async function trySlack(ports: Ports, run: Run, show: () => Promise<void>): Promise<void> {
+async function trySlack(ports: Pick<Ports, 'redactor' | 'table' | 'clock' | 'ids' | 'log'>, run: Run, show: () => Promise<void>): Promise<void> {
   await tryPublish(ports, run, async () => {
     try {
       await show();

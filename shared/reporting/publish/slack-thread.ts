@@ -10,7 +10,13 @@ import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { blockIdOf, postOnce, readPosted } from '../../store/runs/post-once.ts';
 
 /** Tells the previous plan's approvers what changed, in the card's thread. */
-export async function postPlanChangedReply(ports: Ports, chat: Chat, run: Run, place: ChatMessageRef, report: RunReport): Promise<void> {
+export async function postPlanChangedReply(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'clock' | 'ids' | 'timing'>,
+  chat: Chat,
+  run: Run,
+  place: ChatMessageRef,
+  report: RunReport,
+): Promise<void> {
   const { q, digest } = approvalRequestOf(run);
   const stop = (await readStaleRecords(ports, run.id)).findLast(({ replanned }) => replanned === digest);
   const purpose = `moved-${q}`;
@@ -20,7 +26,7 @@ export async function postPlanChangedReply(ports: Ports, chat: Chat, run: Run, p
 }
 
 /** Returns Slack ids where policy maps them, otherwise GitHub logins. */
-async function previousDeciders(ports: Ports, run: Run, digest: string, q: number): Promise<string[]> {
+async function previousDeciders(ports: Pick<Ports, 'codeHost' | 'table' | 'timing'>, run: Run, digest: string, q: number): Promise<string[]> {
   const decisions = await readDecisions(ports.table, { digest, run: run.id, q });
   if (decisions.length === 0) return [];
   const policy = await loadPolicy(ports, run.repository);
@@ -35,7 +41,7 @@ const reminders = [
   { part: 0.5, purpose: 'half' },
 ] as const;
 
-export async function postReminder(ports: Ports, chat: Chat, run: Run, place: ChatMessageRef): Promise<void> {
+export async function postReminder(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>, chat: Chat, run: Run, place: ChatMessageRef): Promise<void> {
   const { q, digest, expiresAt } = approvalRequestOf(run);
   // No reminder is needed if the plan is approved and only a freeze blocks it.
   if (run.frozen?.q === q && (run.approvals?.by.length ?? 0) >= (run.required ?? 1)) return;

@@ -10,7 +10,11 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readPlanState } from '../../store/runs/plan-state.ts';
 
 /** Builds the plan document and stores it under its digest. */
-export async function buildAndStorePlan(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<{ document: PlanDocument; digest: string }> {
+export async function buildAndStorePlan(
+  ports: Pick<Ports, 'objects' | 'registry'>,
+  run: Run,
+  lines: readonly RunLine[],
+): Promise<{ document: PlanDocument; digest: string }> {
   const document = buildPlanDocument(run, await readPlanState(ports, run), lines, (spec) => groupOf(ports, run, spec));
   return { document, digest: await storePlan(ports.objects, document) };
 }

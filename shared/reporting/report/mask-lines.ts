@@ -3,7 +3,7 @@ import type { LineResult, RunLine } from '../../model/run/run-line.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../model/scan/scanned-line.ts';
 import type { Redactor } from '../../redact/redactor.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { saveLine } from '../../store/runs/run-store.ts';
 
 type Masking = { readonly redactor: Redactor };
@@ -46,13 +46,13 @@ function maskResource({ redactor }: Masking, { key, address, id, effect, drifted
  * Masks stored line results again, since a line may have finished before another line revealed a secret. Decrypt all secrets first.
  * Idempotent; does not overwrite a line that changed meanwhile.
  */
-export async function maskLines(ports: WorkerPorts, lines: readonly RunLine[]): Promise<RunLine[]> {
+export async function maskLines(ports: Pick<Ports, 'redactor' | 'table' | 'ids'>, lines: readonly RunLine[]): Promise<RunLine[]> {
   const shown: RunLine[] = [];
   for (const line of lines) shown.push(await maskLine(ports, line));
   return shown;
 }
 
-async function maskLine(ports: WorkerPorts, line: RunLine): Promise<RunLine> {
+async function maskLine(ports: Pick<Ports, 'redactor' | 'table' | 'ids'>, line: RunLine): Promise<RunLine> {
   const change = {
     ...(line.result ? { result: masked(ports, line.result) } : {}),
     ...(line.applied ? { applied: masked(ports, line.applied) } : {}),
@@ -63,7 +63,7 @@ async function maskLine(ports: WorkerPorts, line: RunLine): Promise<RunLine> {
 }
 
 /** An output that contains a secret is stored as sensitive (null). */
-function masked(ports: WorkerPorts, result: LineResult): LineResult {
+function masked(ports: Pick<Ports, 'redactor'>, result: LineResult): LineResult {
   const shown = Object.entries(result.outputs).map(([name, value]) => [name, ports.redactor.contains(String(value)) ? null : value]);
   return { ...maskedResult(ports, result), outputs: Object.fromEntries(shown) };
 }
@@ -72,7 +72,7 @@ function masked(ports: WorkerPorts, result: LineResult): LineResult {
  * Masks a result except for its outputs, effects and object keys. Effects hold only names and fingerprints and are compared exactly, so a
  * secret that happens to be `create` must not alter them.
  */
-export function maskedResult(ports: WorkerPorts, { outputs, problem, effects, seen, scanned, stack, ...rest }: LineResult): LineResult {
+export function maskedResult(ports: Pick<Ports, 'redactor'>, { outputs, problem, effects, seen, scanned, stack, ...rest }: LineResult): LineResult {
   const named = {
     ...(effects ? { effects } : {}),
     ...(seen ? { seen } : {}),

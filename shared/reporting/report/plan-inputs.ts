@@ -4,18 +4,18 @@ import type { InputState } from '../../model/run/report.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { splitReference } from '../../plan/references.ts';
 import { opOf } from '../../runtime/line-call.ts';
-import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 
 /** The inputs of each line of a plan, by line and dotted path. */
 export type Inputs = Readonly<Record<string, InputState>>;
 
 /** Describes the source and state of each line input. Sensitive outputs are stored as null and plan values are masked, so the result contains no secret. */
-export function planInputs(ports: WorkerPorts, lines: readonly RunLine[]): ReadonlyMap<string, Inputs> {
+export function planInputs(ports: Pick<Ports, 'redactor' | 'registry'>, lines: readonly RunLine[]): ReadonlyMap<string, Inputs> {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   return new Map(lines.map(({ spec }) => [spec.id, ports.redactor.maskJson(inputsOf(ports, spec.params, byId))]));
 }
 
-function inputsOf(ports: WorkerPorts, params: Params, lines: ReadonlyMap<string, RunLine>): Inputs {
+function inputsOf(ports: Pick<Ports, 'registry'>, params: Params, lines: ReadonlyMap<string, RunLine>): Inputs {
   const found: Record<string, InputState> = {};
   const walk = (value: PlanValue, path: string): void => {
     if (isText(value))
@@ -35,7 +35,7 @@ function inputsOf(ports: WorkerPorts, params: Params, lines: ReadonlyMap<string,
 
 type OutputState = Exclude<InputState, { readonly state: 'literal' | 'secret' }>;
 
-function outputState(ports: WorkerPorts, ref: string, lines: ReadonlyMap<string, RunLine>): OutputState {
+function outputState(ports: Pick<Ports, 'registry'>, ref: string, lines: ReadonlyMap<string, RunLine>): OutputState {
   const { line: id, output } = splitReference(ref);
   const line = lines.get(id);
   const spec = line && declaredOutputs(opOf(ports, line.spec), line.spec.params)[output];

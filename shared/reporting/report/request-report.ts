@@ -18,7 +18,12 @@ import { planInputs } from './plan-inputs.ts';
  * valid one. The redactor must already know the run's secrets.
  * @returns the object key.
  */
-export async function storeRequestReport(ports: Ports, run: Run, question: NonNullable<Run['question']>, lines: readonly RunLine[]): Promise<string> {
+export async function storeRequestReport(
+  ports: Pick<Ports, 'objects' | 'redactor' | 'registry' | 'table' | 'clock'>,
+  run: Run,
+  question: NonNullable<Run['question']>,
+  lines: readonly RunLine[],
+): Promise<string> {
   const { digest, expiresAt } = question;
   const { approvers, required, allowSelf, channels } = run;
   const ledger = await readLedger(ports.table, runScope(run));

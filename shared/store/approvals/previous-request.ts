@@ -10,7 +10,11 @@ const maxListedLiterals = 20;
  * Lists the plain-text plan values that changed since the previous approval request of this run, or of the run it supersedes. Other values are
  * known only by fingerprint and cannot be shown.
  */
-export async function diffWithPreviousRequest(ports: Ports, run: Run, lines: readonly LineReport[]): Promise<ReportedApprovalRequest['earlier']> {
+export async function diffWithPreviousRequest(
+  ports: Pick<Ports, 'objects' | 'table'>,
+  run: Run,
+  lines: readonly LineReport[],
+): Promise<ReportedApprovalRequest['earlier']> {
   const earlier = await findPreviousRequestReport(ports, run);
   const digest = earlier?.question?.digest;
   if (!earlier || digest === undefined) return undefined;
@@ -18,7 +22,7 @@ export async function diffWithPreviousRequest(ports: Ports, run: Run, lines: rea
   return literals.length > 0 ? { digest, literals: literals.slice(0, maxListedLiterals) } : undefined;
 }
 
-async function findPreviousRequestReport(ports: Ports, run: Run): Promise<RunReport | undefined> {
+async function findPreviousRequestReport(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<RunReport | undefined> {
   const own = run.question === undefined ? undefined : await readRequestReport(ports, run);
   if (own) return own;
   const older = await olderAwaitingRun(ports, run);
@@ -26,7 +30,7 @@ async function findPreviousRequestReport(ports: Ports, run: Run): Promise<RunRep
 }
 
 /** Returns undefined unless the run's latest report is its approval request. */
-async function readRequestReport({ objects }: Ports, { report, question }: Run): Promise<RunReport | undefined> {
+async function readRequestReport({ objects }: Pick<Ports, 'objects'>, { report, question }: Run): Promise<RunReport | undefined> {
   const stored = report === undefined ? undefined : await objects.get(report);
   const found = stored && (JSON.parse(stored.body) as RunReport);
   return found?.status === 'awaiting' && found.question?.digest === question?.digest ? found : undefined;

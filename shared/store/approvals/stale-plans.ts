@@ -21,7 +21,7 @@ const notReplanned: ReplanResult = { replanned: null, differs: null };
  * @returns whether this call created the record.
  */
 export async function recordStale(
-  ports: BasePorts,
+  ports: Pick<Ports, 'table' | 'clock' | 'ids'>,
   run: Pick<Run, 'id' | 'round' | 'honoured' | 'question'>,
   step: string,
   cause: PlanStale['cause'],
@@ -35,11 +35,11 @@ export async function recordStale(
 }
 
 /** Ends the round because a pending stack can be planned now. */
-export const recordWaitEnded = (ports: BasePorts, run: Run, line: string): Promise<boolean> =>
+export const recordWaitEnded = (ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run, line: string): Promise<boolean> =>
   recordStale(ports, run, line, 'drift', { ...notReplanned, waited: true });
 
 /** Whether the round has a stale record. The approval check and the lines test this before reading live state. */
-export async function isStale(ports: BasePorts, run: Pick<Run, 'id' | 'round'>): Promise<boolean> {
+export async function isStale(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id' | 'round'>): Promise<boolean> {
   // mutation-point: stale.read
   return (await ports.table.get(staleKey(run.id, run.round))) !== undefined;
 }
@@ -59,7 +59,7 @@ export function compareReplanned(approved: PlanDocument, fresh: PlanDocument, di
 }
 
 /** Adds the replan result to the run's incomplete stale records. */
-export async function completeStale(ports: BasePorts, run: Run, found: ReplanResult): Promise<void> {
+export async function completeStale(ports: Pick<Ports, 'table' | 'ids'>, run: Run, found: ReplanResult): Promise<void> {
   const open = (await readStaleRecords(ports, run.id)).filter((stop) => stop.replanned === null);
   for (const stop of open) await write(ports, staleKey(run.id, stop.round), { set: { ...found } }, present);
 }
@@ -68,7 +68,7 @@ export async function completeStale(ports: BasePorts, run: Run, found: ReplanRes
  * Publishes each completed stale record to the event bus. Delivery is at least once, so events carry an id. Bus errors are only logged;
  * publishing is retried while the run waits for approval and when it ends.
  */
-export async function announceStalePlans(ports: Ports, run: Run): Promise<void> {
+export async function announceStalePlans(ports: Pick<Ports, 'bus' | 'table' | 'ids' | 'log'>, run: Run): Promise<void> {
   const items = await ports.table.query(runPartition(run.id), 'STALE#');
   for (const item of items) {
     const { round, step, cause, approved, replanned, differs } = item as unknown as PlanStale;

@@ -2,7 +2,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { lineKey, runSecretsKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -13,7 +13,7 @@ import { readRunLines } from './run-store.ts';
  * the salt and deletes the other outputs instead. Writes are conditional, so a slow step cannot delete the secrets of a later round or phase.
  * @param after `plan`: the run is requesting approval. `wait`: the run will have another round.
  */
-export async function deleteRunSecrets(ports: BasePorts, run: Run, after: 'plan' | 'wait' | 'end' = 'end'): Promise<void> {
+export async function deleteRunSecrets(ports: Pick<Ports, 'table' | 'ids'>, run: Run, after: 'plan' | 'wait' | 'end' = 'end'): Promise<void> {
   const key = runSecretsKey(run.id);
   const item = await ports.table.get(key);
   if (!item) return;
@@ -34,7 +34,7 @@ export async function deleteRunSecrets(ports: BasePorts, run: Run, after: 'plan'
 }
 
 /** Skips lines that have advanced to a later round or phase. */
-async function deleteEncryptedOutputs(ports: BasePorts, run: Run, after: 'plan' | 'wait' | 'end', lines: readonly RunLine[]): Promise<void> {
+async function deleteEncryptedOutputs(ports: Pick<Ports, 'table' | 'ids'>, run: Run, after: 'plan' | 'wait' | 'end', lines: readonly RunLine[]): Promise<void> {
   const isPast = ({ round, phase }: RunLine) => round < run.round || (round === run.round && (after !== 'plan' || phase === 'planning'));
   await inBatches(lines.filter(isPast), ({ spec, round, phase }) =>
     write(ports, lineKey(run.id, spec.id), { remove: ['sealed'] }, all(present, equal('round', round), equal('phase', phase))),

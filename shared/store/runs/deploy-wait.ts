@@ -2,7 +2,7 @@
 
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, RunLine } from '../../model/run/run-line.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { readLinesOfRound, saveRun } from './run-store.ts';
 
 const HOURS = 2;
@@ -38,7 +38,7 @@ export function limitDeployWait(run: Run, result: LineResult, now: number): Line
 }
 
 /** Starts polling and the deadline for a wait that an earlier version stored without them. */
-export async function addDeadlineToStoredWait(ports: BasePorts, run: Run): Promise<void> {
+export async function addDeadlineToStoredWait(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run): Promise<void> {
   if (run.deployWaits !== undefined) return;
   const now = ports.clock.now();
   const deployWaits = deployWaitsOf(run, await readLinesOfRound(ports.table, run), now);

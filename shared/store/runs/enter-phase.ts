@@ -3,7 +3,7 @@ import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { lineKey, openKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -30,7 +30,7 @@ const batchSize = 16;
  * another step and returns undefined.
  * @throws RetryLater if the run changed meanwhile.
  */
-export async function enterPhase(ports: BasePorts, run: Run, entry: PhaseEntry): Promise<Run | undefined> {
+export async function enterPhase(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>, run: Run, entry: PhaseEntry): Promise<Run | undefined> {
   const { phase, fence, change } = entry;
   const start = run.cursor?.phase === phase && run.cursor.fence === fence ? run.cursor.at : 0;
   // mutation-point: phase.put-items
@@ -51,7 +51,12 @@ export async function enterPhase(ports: BasePorts, run: Run, entry: PhaseEntry):
 }
 
 /** Writes line items from index `start`. Returns the index to resume at if half the step's time is used. */
-async function putItems(ports: BasePorts, run: Run, { phase, lines, alsoPut }: PhaseEntry, start: number): Promise<number | undefined> {
+async function putItems(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
+  run: Run,
+  { phase, lines, alsoPut }: PhaseEntry,
+  start: number,
+): Promise<number | undefined> {
   const halfTime = (run.step?.until ?? 0) - claimMargin - ports.timing.functionTimeout / 2;
   const known = new Map((await readRunLines(ports.table, run.id)).map((line) => [line.spec.id, line]));
   const dependants = dependantsOf(lines);
@@ -71,7 +76,7 @@ async function putItems(ports: BasePorts, run: Run, { phase, lines, alsoPut }: P
 }
 
 /** Stops a slow step from overwriting the items of a later phase (P1.2). @throws RetryLater if its claim could expire during the write. */
-function assertClaimCoversWrite({ clock, timing }: BasePorts, { id, step }: Run): void {
+function assertClaimCoversWrite({ clock, timing }: Pick<Ports, 'clock' | 'timing'>, { id, step }: Run): void {
   if (step && clock.now() + timing.storeTimeout > step.until) throw new RetryLater(`the step claim of run ${id} is about to expire`, 0);
 }
 
@@ -81,7 +86,14 @@ function dependantsOf(lines: readonly PhaseLine[]): ReadonlyMap<string, readonly
   return dependants;
 }
 
-async function putLine(ports: BasePorts, run: Run, spec: LineSpec, phase: LinePhase, known: RunLine | undefined, ttl: number): Promise<void> {
+async function putLine(
+  ports: Pick<Ports, 'table' | 'ids'>,
+  run: Run,
+  spec: LineSpec,
+  phase: LinePhase,
+  known: RunLine | undefined,
+  ttl: number,
+): Promise<void> {
   const key = lineKey(run.id, spec.id);
   const { round } = run;
   if (!known) {
@@ -113,7 +125,7 @@ function withAccount({ spec }: RunLine, result: LineResult): LineResult {
   return account ? { ...result, account } : result;
 }
 
-async function putOpen(ports: BasePorts, run: Run, line: PhaseLine, phase: LinePhase, ttl: number): Promise<void> {
+async function putOpen(ports: Pick<Ports, 'table' | 'ids'>, run: Run, line: PhaseLine, phase: LinePhase, ttl: number): Promise<void> {
   const after = line.after.length > 0 ? { after: new Set(line.after) } : {};
   await write(ports, openKey(run.id, run.round, phase, line.spec.id), { put: { line: line.spec.id, ttl, ...after } }, absent);
 }

@@ -83,6 +83,6 @@ export const outageProbeSeconds = 60;
 export const isProbeDue = ({ away }: Run, now: number): boolean => away === undefined || now - away.last >= (outageProbeSeconds * 1000) / 2;
 
 /** Resets the outage timer after a response. Leaves the run's version unchanged so concurrent steps can still save. A race can only delay break-glass. */
-export async function clearOutage(ports: Ports, { id, away }: Run): Promise<void> {
+export async function clearOutage(ports: Pick<Ports, 'table' | 'ids'>, { id, away }: Run): Promise<void> {
   if (away) await write(ports, runKey(id), { remove: ['away'] }, present);
 }

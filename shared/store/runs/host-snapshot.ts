@@ -22,7 +22,11 @@ type HostSnapshot = z.infer<typeof seen>;
  * Saves what a break-glass approval check needs from GitHub. Local runs need no snapshot. Neither file holds secrets, since plans with literal
  * secrets are rejected earlier.
  */
-export async function storeHostSnapshot(ports: Ports, run: Run, source: Pick<HostSnapshot, 'plan' | 'policy'>): Promise<Pick<Run, 'seen'>> {
+export async function storeHostSnapshot(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'stack'>,
+  run: Run,
+  source: Pick<HostSnapshot, 'plan' | 'policy'>,
+): Promise<Pick<Run, 'seen'>> {
   if (ports.stack === 'embedded' || run.plan.object !== undefined) return {};
   const authors = [...(await ports.codeHost.authorsOf(run.repository, run.commit))];
   const body = JSON.stringify({ format: 1, ...source, authors } satisfies HostSnapshot);
@@ -33,7 +37,11 @@ export async function storeHostSnapshot(ports: Ports, run: Run, source: Pick<Hos
 }
 
 /** Updates the snapshot's policy, so an approver who was removed before an outage cannot use break-glass. Returns the updated run. */
-export async function updateSnapshotPolicy(ports: Ports, run: Run, read: { readonly text?: string } | undefined): Promise<Run> {
+export async function updateSnapshotPolicy(
+  ports: Pick<Ports, 'objects' | 'table' | 'ids'>,
+  run: Run,
+  read: { readonly text?: string } | undefined,
+): Promise<Run> {
   if (!run.seen || !read || run.seen.policy === policyHash(read.text)) return run;
   const before = await readHostSnapshot(ports, run);
   if (!before) return run;
@@ -58,7 +66,7 @@ const policyHash = (text: string | undefined): string => (text === undefined ? '
  * A code host that responds from the snapshot. It knows no roles or teams, so only approvers listed by name and mapped to an AWS principal
  * count. Other calls throw `outageError`. Returns undefined if the snapshot is missing or altered.
  */
-export async function snapshotCodeHost(ports: Ports, run: Run, outageError: unknown): Promise<CodeHost | undefined> {
+export async function snapshotCodeHost(ports: Pick<Ports, 'objects'>, run: Run, outageError: unknown): Promise<CodeHost | undefined> {
   const stored = await readHostSnapshot(ports, run);
   if (!stored) return undefined;
   const { plan, policy, authors } = stored;

@@ -21,19 +21,19 @@ export function canSupersede(newer: Run, older: Run): boolean {
   return !isRemoval(newer.kind) || followsBranch(newer) || newer.kind === older.kind;
 }
 
-export async function otherOpenRuns(ports: Ports, run: Run, openRuns: readonly string[]): Promise<Run[]> {
+export async function otherOpenRuns(ports: Pick<Ports, 'table'>, run: Run, openRuns: readonly string[]): Promise<Run[]> {
   const others = await Promise.all(openRuns.filter((id) => id !== run.id).map((id) => readRun(ports.table, id)));
   return others.flatMap((other) => (other && !hasEnded(other) ? [other] : []));
 }
 
 /** A newer open run that supersedes this run. */
-export async function newerOpenRun(ports: Ports, run: Run): Promise<Run | undefined> {
+export async function newerOpenRun(ports: Pick<Ports, 'table'>, run: Run): Promise<Run | undefined> {
   const head = await readHead(ports.table, runScope(run));
   return (await otherOpenRuns(ports, run, head?.openRuns ?? [])).find((other) => isNewer(other, run) && canSupersede(other, run));
 }
 
 /** The newest run awaiting approval that this run will supersede. */
-export async function olderAwaitingRun(ports: Ports, run: Run): Promise<Run | undefined> {
+export async function olderAwaitingRun(ports: Pick<Ports, 'table'>, run: Run): Promise<Run | undefined> {
   const head = await readHead(ports.table, runScope(run));
   const awaiting = (await otherOpenRuns(ports, run, head?.openRuns ?? [])).filter(
     (other) => isAwaitingApproval(other) && isNewer(run, other) && canSupersede(run, other),

@@ -4,7 +4,7 @@ import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { present } from '../../ports/condition.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { openKey, openPrefix, runPartition } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -17,7 +17,12 @@ export interface PhaseLine {
 }
 
 /** Swaps the phase and queues the ready lines. Returns undefined if another step changed the run first. */
-export async function swapPhase(ports: BasePorts, run: Run, phase: LinePhase, change: RunChange): Promise<Run | undefined> {
+export async function swapPhase(
+  ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>,
+  run: Run,
+  phase: LinePhase,
+  change: RunChange,
+): Promise<Run | undefined> {
   const now = new Date(ports.clock.now()).toISOString();
   const swapped = await saveRun(ports, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']);
   if (swapped) await queueReady(ports, swapped);
@@ -30,12 +35,12 @@ interface OpenWork {
   readonly after: readonly string[];
 }
 
-export async function readOpenWork(ports: BasePorts, run: Run): Promise<OpenWork[]> {
+export async function readOpenWork(ports: Pick<Ports, 'table'>, run: Run): Promise<OpenWork[]> {
   const items = await ports.table.query(runPartition(run.id), openPrefix(run.round, run.phase));
   return items.map((item) => ({ line: item['line'] as string, after: [...((item['after'] as Set<string> | undefined) ?? [])] }));
 }
 
-async function queueReady(ports: BasePorts, run: Run): Promise<void> {
+async function queueReady(ports: Pick<Ports, 'table' | 'queues'>, run: Run): Promise<void> {
   const ready = (await readOpenWork(ports, run)).filter((open) => open.after.length === 0);
   await queueLines(
     ports,
@@ -44,7 +49,7 @@ async function queueReady(ports: BasePorts, run: Run): Promise<void> {
   );
 }
 
-export async function queueLines(ports: BasePorts, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {
+export async function queueLines(ports: Pick<Ports, 'queues'>, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {
   // mutation-point: line.queue
   if (lines.length > 0)
     await ports.queues.lines(
@@ -66,7 +71,7 @@ export async function queueStep(ports: Pick<BasePorts, 'queues'>, run: Pick<Run,
  * Unblocks and queues a finished line's dependants, deletes its open-work item, and wakes the controller if it was the last. Idempotent: a
  * redelivered job repeats it (P1.5).
  */
-export async function completeLine(ports: BasePorts, run: Run, line: RunLine): Promise<void> {
+export async function completeLine(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, run: Run, line: RunLine): Promise<void> {
   const freed = await inBatches(line.spec.dependants, (dependant) => freeDependant(ports, run, line.spec.id, dependant));
   await queueLines(
     ports,
@@ -80,7 +85,7 @@ export async function completeLine(ports: BasePorts, run: Run, line: RunLine): P
 }
 
 /** Returns the dependant's id if it is now ready. A missing item means it has finished and must not be recreated. */
-async function freeDependant(ports: BasePorts, run: Run, line: string, dependant: string): Promise<string | undefined> {
+async function freeDependant(ports: Pick<Ports, 'table' | 'ids'>, run: Run, line: string, dependant: string): Promise<string | undefined> {
   const key = openKey(run.id, run.round, run.phase, dependant);
   // mutation-point: line.unblock-dependent
   const result = await write(ports, key, { drop: { after: [line] } }, present);

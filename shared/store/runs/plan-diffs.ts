@@ -2,13 +2,13 @@ import type { EncryptedObjectRef } from '../../model/iac/tool-work.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { always } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { planDiffKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { runLifetime } from './run-log.ts';
 
 /** Stores the diffs of a plan's stacks under its digest. The lines' own results are replaced by the apply, and by any later plan of the run. */
-export async function recordPlanDiffs(ports: BasePorts, digest: string, lines: readonly RunLine[]): Promise<void> {
+export async function recordPlanDiffs(ports: Pick<Ports, 'table' | 'clock' | 'ids'>, digest: string, lines: readonly RunLine[]): Promise<void> {
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
   for (const { spec, result } of lines) {
     const diff = result?.stack?.diff;

@@ -52,7 +52,7 @@ export const postWindow = ({ timing }: Pick<Ports, 'timing'>, { at }: Pick<Poste
  * buttons work.
  */
 export async function postOnce(
-  ports: Ports,
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
   chat: Chat,
   run: Run,
   purpose: string,

@@ -6,7 +6,7 @@ import type { RunLine } from '../../model/run/run-line.ts';
 import { parseRunLine } from '../../model/run/run-line.ts';
 import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
 import type { Table } from '../../ports/table.ts';
-import type { BasePorts } from '../../runtime/ports.ts';
+import type { Ports } from '../../runtime/ports.ts';
 import { lineKey, linePrefix, runKey, runPartition } from '../../table/keys.ts';
 import type { Writer } from '../../table/write.ts';
 import { write } from '../../table/write.ts';
@@ -64,7 +64,7 @@ export const freedStep = (run: Run): NonNullable<Run['step']> => ({ attempt: run
  * @param remove fields to delete in the same write.
  * @throws RetryLater while another claim is live.
  */
-export async function claimStep(ports: BasePorts, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
+export async function claimStep(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>, run: Run, remove: readonly (keyof Run)[] = []): Promise<Run> {
   const now = ports.clock.now();
   const free = (run.step?.until ?? 0) + 2 * ports.timing.skew;
   // mutation-point: step.claim
@@ -83,7 +83,10 @@ export async function freeStep(writer: Writer, run: Run): Promise<void> {
 }
 
 /** Claims a line job. Returns `live` with the expiry of another worker's claim, or `moved` if the line is finished or in another round or phase. */
-export async function claimLine(ports: BasePorts, line: RunLine): Promise<{ claimed: RunLine } | { live: number } | 'moved'> {
+export async function claimLine(
+  ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'timing'>,
+  line: RunLine,
+): Promise<{ claimed: RunLine } | { live: number } | 'moved'> {
   const now = ports.clock.now();
   const attempt = line.attempt + 1;
   const until = now + ports.timing.functionTimeout + claimMargin;
@@ -123,7 +126,7 @@ export async function savePlannedLine(
  * because items of both kinds would block each other.
  * @throws RetryLater if the run changed meanwhile.
  */
-export async function setRunKind(ports: BasePorts, run: Run, kind: RunKind, tookOver: string | undefined): Promise<Run> {
+export async function setRunKind(ports: Pick<Ports, 'table' | 'ids'>, run: Run, kind: RunKind, tookOver: string | undefined): Promise<Run> {
   const taken = tookOver === undefined ? {} : { tookOver };
   if (run.kind === kind && tookOver === undefined) return run;
   const kindChanged = run.kind !== undefined && run.kind !== kind;

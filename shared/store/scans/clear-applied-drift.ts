@@ -13,7 +13,12 @@ import { type DriftState, readDriftStates, updateDriftState } from './drift-stat
  * Clears the drift state of applied and unchanged lines. No new scan is needed, because an apply reads each line just before writing it.
  * Blocked, accepted and skipped lines keep their findings.
  */
-export async function clearAppliedDrift(ports: Ports, run: Run, report: RunReport, ledger: readonly LedgerLine[]): Promise<void> {
+export async function clearAppliedDrift(
+  ports: Pick<Ports, 'registry' | 'table' | 'ids'>,
+  run: Run,
+  report: RunReport,
+  ledger: readonly LedgerLine[],
+): Promise<void> {
   if (!run.watched || !appliesPlan(report.kind)) return;
   const scope = runScope(run);
   const clean = new Set(report.lines.filter((line) => isDone(line) && hasReadLiveState(ports, run, line)).map(({ id }) => id));

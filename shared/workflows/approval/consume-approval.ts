@@ -6,7 +6,7 @@ import { approvalExpiredProblem, endAwaitingRun } from '../../lifecycle/finish/e
 import type { Policy } from '../../model/config/policy.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import { approvalRequestOf, isDashboardRun, type Run } from '../../model/run/run.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { readDecisions } from '../../store/approvals/decision.ts';
 import { findActiveFreeze } from '../../store/freezes/active-freeze.ts';
 import { queueStep } from '../../store/runs/phase.ts';
@@ -59,7 +59,7 @@ export async function consumeApproval(
 }
 
 /** Logs a break-glass approval. Call before saving the consumed approval on the run, so a crash cannot skip the alarm. */
-export async function logBreakGlass(ports: Ports, run: Run, honoured: ConsumedApproval): Promise<void> {
+export async function logBreakGlass(ports: Pick<Ports, 'table' | 'clock' | 'ids' | 'log'>, run: Run, honoured: ConsumedApproval): Promise<void> {
   if (honoured.head === undefined || (run.honoured?.q === honoured.q && run.honoured.head !== undefined)) return;
   // A CloudWatch alarm matches this text.
   ports.log.error('the glass was broken', { run: run.id, environment: run.environment, scope: run.scope });
@@ -83,7 +83,7 @@ export async function endIfRejectedMeanwhile(ports: Ports, run: Run, consumed: R
   return true;
 }
 
-async function replanForApproval(ports: Ports, run: Run): Promise<undefined> {
+async function replanForApproval(ports: BasePorts & Pick<Ports, 'machine'>, run: Run): Promise<undefined> {
   await replan(ports, run);
   return undefined;
 }
@@ -104,7 +104,7 @@ async function end(
  * protected). The plan is unchanged, so the same request is reopened and its decisions are validated again later. Saves `protects` so that
  * `processApprovalRequest` reaches the same verdict; otherwise the run would bounce between the two phases.
  */
-async function returnToAwaiting(ports: Ports, run: Run, protects: readonly string[]): Promise<undefined> {
+async function returnToAwaiting(ports: BasePorts & Pick<Ports, 'machine'>, run: Run, protects: readonly string[]): Promise<undefined> {
   const since = new Date(approvalRequestOf(run).expiresAt).toISOString();
   const parked = { phase: 'awaiting' as const, status: 'awaiting', since, step: freedStep(run), protects };
   const awaitingRun = await saveRunOrRetry(ports, run, parked, ['honoured', 'recheck', 'cursor']);

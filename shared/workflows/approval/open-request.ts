@@ -45,14 +45,14 @@ export async function publishApprovalRequest(ports: Ports, run: Run): Promise<bo
 }
 
 /** Reopens a request that the approval check closed before parking the run again. */
-export async function reopenForDecisions(ports: Ports, run: Run): Promise<boolean> {
+export async function reopenForDecisions(ports: Pick<Ports, 'table' | 'ids'>, run: Run): Promise<boolean> {
   const { q, digest } = approvalRequestOf(run);
   await reopenApprovalRequest(ports, { q, digest, run: run.id }, runAddress(run));
   return closeUnlessAwaiting(ports, run);
 }
 
 /** If the run ended or proceeded while the request was being written, closes the request. Returns whether it is still open. */
-async function closeUnlessAwaiting(ports: Ports, run: Run): Promise<boolean> {
+async function closeUnlessAwaiting(ports: Pick<Ports, 'table' | 'ids'>, run: Run): Promise<boolean> {
   const { q, digest } = approvalRequestOf(run);
   const now = await readRun(ports.table, run.id);
   if (now && !hasEnded(now) && now.question?.q === q && now.question.digest === digest && now.honoured?.q !== q) return true;
@@ -72,7 +72,7 @@ async function checkOutdatedOrOutage(ports: Ports, run: Run): Promise<OutdatedVe
   }
 }
 
-async function retryAfterOutage(ports: Ports, run: Run): Promise<false> {
+async function retryAfterOutage(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run): Promise<false> {
   limitHostWait(run.id, approvalRequestOf(run).expiresAt, ports.clock.now());
   await freeStep(ports, run);
   await queueStep(ports, run, outageProbeSeconds);
@@ -88,7 +88,7 @@ async function checkOutdated(ports: Ports, run: Run): Promise<OutdatedVerdict | 
 }
 
 /** Moves the state machine to RequestApproval, starting an execution if needed. Idempotent. */
-export async function enterApprovalState(ports: Ports, run: Run): Promise<void> {
+export async function enterApprovalState(ports: Pick<Ports, 'machine' | 'clock'>, run: Run): Promise<void> {
   // The execution waits in Guard after a failed recheck, and in Replan after a replan.
   for (const waiting of [run.replan, run.guard]) {
     if (waiting !== undefined && (await ports.machine.succeed(waiting.token, requestApprovalOutput(ports, run))) === 'done') return;
@@ -96,7 +96,7 @@ export async function enterApprovalState(ports: Ports, run: Run): Promise<void> 
   await startExecution(ports, run);
 }
 
-export function startExecution(ports: Ports, run: Run): Promise<'started' | 'exists'> {
+export function startExecution(ports: Pick<Ports, 'machine' | 'clock'>, run: Run): Promise<'started' | 'exists'> {
   const { expiresSeconds } = requestApprovalOutput(ports, run);
   return ports.machine.start(run.execution as string, { enter: 'ask', run: run.id, group: run.repository.id, expiresSeconds });
 }

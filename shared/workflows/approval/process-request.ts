@@ -115,7 +115,7 @@ async function publishApprovalProgress(ports: Ports, run: Run, approvals: Approv
 const checkOutdated = async (ports: Ports, run: Run) => checkStillCurrent(ports, run, await readHead(ports.table, runScope(run)));
 
 /** Returns undefined on a code host error. */
-async function ignoreHostErrors<T>(ports: Ports, run: Run, call: () => Promise<T>): Promise<T | undefined> {
+async function ignoreHostErrors<T>(ports: Pick<Ports, 'redactor' | 'log'>, run: Run, call: () => Promise<T>): Promise<T | undefined> {
   try {
     return await call();
   } catch (error) {
@@ -127,12 +127,12 @@ async function ignoreHostErrors<T>(ports: Ports, run: Run, call: () => Promise<T
 }
 
 /** Sends the execution to the Guard state. Returns false if no task is waiting. */
-async function signalApproved(ports: Ports, run: Run, { token }: ApprovalRequest): Promise<boolean> {
+async function signalApproved(ports: Pick<Ports, 'machine' | 'clock'>, run: Run, { token }: ApprovalRequest): Promise<boolean> {
   if (token === undefined) return (await startExecution(ports, run)) === 'started';
   return (await ports.machine.succeed(token, { next: 'guard' })) === 'done';
 }
 
-async function startCheckWithoutToken(ports: Ports, run: Run): Promise<void> {
+async function startCheckWithoutToken(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run): Promise<void> {
   const since = new Date(ports.clock.now()).toISOString();
   await saveRunOrRetry(ports, run, { phase: 'guarding', status: 'open', since, step: freedStep(run) });
   await queueStep(ports, run);

@@ -18,7 +18,7 @@ export async function recheckDashboardRequest(ports: Ports, run: Run, policy: Po
   return false;
 }
 
-async function refusal(ports: Ports, run: Run, policy: Policy): Promise<Problem | undefined> {
+async function refusal(ports: Pick<Ports, 'codeHost' | 'stack' | 'table' | 'clock'>, run: Run, policy: Policy): Promise<Problem | undefined> {
   const { ticked } = run.options;
   if (ticked && ticked.expiresAt <= ports.clock.now())
     return { code: 'EXPIRED', message: 'The dashboard request expired. Nothing was applied.', hint: 'Select the checkbox again.' };

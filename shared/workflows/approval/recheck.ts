@@ -8,7 +8,7 @@ import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { requiresRecheck } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { compareReplanned, recordStale } from '../../store/approvals/stale-plans.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -52,13 +52,13 @@ export async function resumeRecheck(ports: Ports, run: Run): Promise<void> {
   if (approvedWork) await inspectAgain(ports, run, approvedWork);
 }
 
-async function inspectAgain(ports: Ports, run: Run, approvedWork: ApprovedWork): Promise<void> {
+async function inspectAgain(ports: Pick<Ports, 'objects' | 'table'>, run: Run, approvedWork: ApprovedWork): Promise<void> {
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
   await approvedWork.plan(run, run.protects ?? [run.environment]);
 }
 
-async function returnToApprovalCheck(ports: Ports, run: Run, change: Pick<Run, 'recheck'> | object): Promise<void> {
+async function returnToApprovalCheck(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run, change: Pick<Run, 'recheck'> | object): Promise<void> {
   const since = new Date(ports.clock.now()).toISOString();
   await saveRunOrRetry(ports, run, { ...change, phase: 'guarding', status: 'open', since, step: freedStep(run) });
   await queueStep(ports, run);
@@ -68,7 +68,7 @@ async function returnToApprovalCheck(ports: Ports, run: Run, change: Pick<Run, '
 export type RecheckResult = { readonly run: Run } | { readonly problem: Problem } | undefined;
 
 /** Stacks apply a saved plan and, unlike other lines, do not compare values just before writing. The recheck compares their values instead. */
-function haveStackValuesChanged(ports: Ports, approved: PlanDocument, fresh: PlanDocument): boolean {
+function haveStackValuesChanged(ports: Pick<Ports, 'registry'>, approved: PlanDocument, fresh: PlanDocument): boolean {
   const stacks = new Set(fresh.lines.filter((line) => isStack(ports, line)).flatMap(({ effects }) => effects.map(({ address }) => address)));
   return stacks.size > 0 && findChangedValues(approved, fresh).some(({ address }) => stacks.has(address));
 }
@@ -77,7 +77,12 @@ function haveStackValuesChanged(ports: Ports, approved: PlanDocument, fresh: Pla
  * Compares the fresh plan with the approved plan by address and action; each line compares values before it writes. If they match, the
  * approved plan runs. Otherwise records `plan.stale`, discards the approval and releases the lease.
  */
-export async function evaluateRecheck(ports: Ports, run: Run, document: PlanDocument, digest: string): Promise<RecheckResult> {
+export async function evaluateRecheck(
+  ports: BasePorts & Pick<Ports, 'objects' | 'registry'>,
+  run: Run,
+  document: PlanDocument,
+  digest: string,
+): Promise<RecheckResult> {
   const { honoured, recheck } = run as Run & { honoured: ConsumedApproval; recheck: NonNullable<Run['recheck']> };
   const approved = await findPlanDocument(ports.objects, honoured.digest);
   if (!approved.document) return { problem: approved.problem };

@@ -1,7 +1,7 @@
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { hasApplied } from '../../lifecycle/finish/close-early.ts';
 import type { Run } from '../../model/run/run.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
@@ -13,7 +13,7 @@ import { freedStep, saveRunOrRetry } from '../../store/runs/run-store.ts';
  * The run keeps the Guard token, so the next step can complete it after a crash. Without a token, a new execution starts at Replan.
  */
 // mutation-point: replan.start
-export async function replan(ports: Ports, run: Run): Promise<void> {
+export async function replan(ports: BasePorts & Pick<Ports, 'machine'>, run: Run): Promise<void> {
   const { question, guard } = run;
   // mutation-point: replan.close-request
   if (question) await closeApprovalRequest(ports, { ...question, run: run.id });

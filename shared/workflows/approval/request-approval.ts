@@ -90,7 +90,12 @@ async function endFailedPlan(ports: Ports, run: Run, lines: readonly RunLine[]):
 }
 
 /** Completes the `plan.stale` records. Returns a problem if the approved plan cannot be read for comparison. */
-async function recordReplanResult(ports: Ports, run: Run, document: PlanDocument, digest: string): Promise<Problem | undefined> {
+async function recordReplanResult(
+  ports: Pick<Ports, 'objects' | 'table' | 'ids'>,
+  run: Run,
+  document: PlanDocument,
+  digest: string,
+): Promise<Problem | undefined> {
   const before = (await readStaleRecords(ports, run.id)).find((stop) => stop.replanned === null)?.approved;
   if (!before) return undefined;
   const approved = await findPlanDocument(ports.objects, before);
@@ -99,4 +104,4 @@ async function recordReplanResult(ports: Ports, run: Run, document: PlanDocument
   return undefined;
 }
 
-const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();
+const iso = (ports: Pick<Ports, 'clock'>): string => new Date(ports.clock.now()).toISOString();

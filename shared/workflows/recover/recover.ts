@@ -116,4 +116,4 @@ function withChainWarning(run: Run, { broken }: ReadableReceipt): Run {
   return { ...run, kind: 'recover', warnings: [...(run.warnings ?? []), ...warning] };
 }
 
-const iso = (ports: Ports): string => new Date(ports.clock.now()).toISOString();
+const iso = (ports: Pick<Ports, 'clock'>): string => new Date(ports.clock.now()).toISOString();

@@ -50,7 +50,7 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
 }
 
 /** The pull request was reopened, so the run is prepared again as an apply. */
-async function restartPrepare(ports: Ports, run: Run): Promise<void> {
+async function restartPrepare(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, run: Run): Promise<void> {
   await freeStep(ports, run);
   await queueStep(ports, run);
 }

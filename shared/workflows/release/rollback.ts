@@ -8,7 +8,7 @@ import { hasCrashed, isCancelled } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { mustRollBack } from '../../reporting/report/build-report.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { createdByRun } from '../../store/ledger/created-by-run.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -18,13 +18,13 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
 
-export async function needsRollback(ports: Ports, run: Run): Promise<boolean> {
+export async function needsRollback(ports: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
   if (!appliesPlan(run.kind) || isCancelled(run)) return false;
   return hasCrashed(run) || mustRollBack(run, await readLinesOfRound(ports.table, run));
 }
 
 /** Starts rolling back the changes of all rounds. Returns false if there are none. */
-export async function rollBack(ports: Ports, run: Run): Promise<boolean> {
+export async function rollBack(ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>, run: Run): Promise<boolean> {
   const scope = runScope(run);
   const head = await readHead(ports.table, scope);
   const [made, updated] = [createdByRun(run.id, head), restoredByRollback(run, head)];
@@ -40,7 +40,7 @@ export async function rollBack(ports: Ports, run: Run): Promise<boolean> {
 }
 
 /** Rollback must not start while a tool job is running. @throws RetryLater until the jobs have stopped. */
-async function stopOwnToolJobs(ports: Ports, run: Run, ledger: readonly LedgerLine[]): Promise<void> {
+async function stopOwnToolJobs(ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>, run: Run, ledger: readonly LedgerLine[]): Promise<void> {
   const running = runningToolJobs(run, ledger);
   if (running.length === 0) return;
   const entry = await enterLease(ports, runScope(run), run.id);

@@ -14,7 +14,7 @@ import { buildReport, roundStatus } from '../../reporting/report/build-report.ts
 import { findOrphans } from '../../reporting/report/orphans.ts';
 import { planInputs } from '../../reporting/report/plan-inputs.ts';
 import { blockConflictingLines } from '../../reporting/report/resource-conflicts.ts';
-import type { Ports } from '../../runtime/ports.ts';
+import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { isLive, readLease } from '../../store/lease/lease.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
@@ -47,7 +47,11 @@ export async function publishScanFailure(ports: Ports, run: Run, problem: Proble
 }
 
 /** Skipped for partial scans and scans that overlapped a run, where managed resources would look like orphans. */
-async function readOrphanDrift(ports: Ports, run: Run, lines: readonly RunLine[]): Promise<readonly DriftItem[]> {
+async function readOrphanDrift(
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
+  run: Run,
+  lines: readonly RunLine[],
+): Promise<readonly DriftItem[]> {
   const scope = runScope(run);
   if (isPartial(run)) return [];
   const ledger = await readLedger(ports.table, scope);
@@ -76,7 +80,13 @@ function scanMetadata(run: Run, endedAt: string): Omit<Findings, 'lines' | 'besi
   };
 }
 
-async function buildFindings(ports: Ports, run: Run, scannedLines: readonly RunLine[], endedAt: string, orphanDrift: readonly DriftItem[]): Promise<Findings> {
+async function buildFindings(
+  ports: Pick<Ports, 'objects' | 'table'>,
+  run: Run,
+  scannedLines: readonly RunLine[],
+  endedAt: string,
+  orphanDrift: readonly DriftItem[],
+): Promise<Findings> {
   const scope = runScope(run);
   const known = await readDriftStates(ports.table, scope);
   const ledger = new Map((await readLedger(ports.table, scope)).map((line) => [line.line, line]));
@@ -107,7 +117,7 @@ type ResourceFilter = (resource: LineFinding['resources'][number]) => boolean;
 
 /** Stores the effects behind one dashboard checkbox. */
 async function storeCheckboxEffects(
-  { objects }: Ports,
+  { objects }: Pick<Ports, 'objects'>,
   found: readonly LineFinding[],
   include: ResourceFilter,
   includeActions: boolean,
@@ -123,7 +133,7 @@ async function storeCheckboxEffects(
 }
 
 /** A stack's checkbox covers all its effects, because the tool cannot apply a subset. The stack-level effect is not tied to a saved plan. */
-async function withStackCheckbox({ objects }: Ports, line: LineFinding): Promise<LineFinding> {
+async function withStackCheckbox({ objects }: Pick<Ports, 'objects'>, line: LineFinding): Promise<LineFinding> {
   const { id, stack, resources } = line;
   const head = stack?.look?.head;
   if (!stack || !head || line.looked !== 'yes') return line;

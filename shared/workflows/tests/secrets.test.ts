@@ -10,7 +10,7 @@ const lines = [
   { id: 'b', things: { b: { from: 'a.token' } } },
 ];
 
-function bench(): Harness {
+function harness(): Harness {
   const made = createHarness();
   made.secrets.set('DATABASE_URL', value);
   return made;
@@ -26,7 +26,7 @@ function everywhere(made: Harness): string {
 
 describe('a secret of the plan', () => {
   test('reaches its provider and nothing else: no item, object, message, comment, check or log line (I1, R1.31)', async () => {
-    const made = bench();
+    const made = harness();
     const run = await made.release(7, 'one', lines);
     expect(run.outcome).toBe('complete');
     expect(made.provider.find('a')?.value).toBe(value);
@@ -35,7 +35,7 @@ describe('a secret of the plan', () => {
   });
 
   test('is masked when a provider echoes it (I1, R1.72) [SEC-52]', async () => {
-    const made = bench();
+    const made = harness();
     const echo = new LockkeeperError({ code: 'PROVIDER_INVALID', message: `bad value ${value}`, details: { sent: value } });
     made.provider.faults.fail((call) => call.method === 'POST', echo);
     const run = await made.release(7, 'one', lines);
@@ -51,7 +51,7 @@ describe('a secret of the plan', () => {
   });
 
   test('is shown by its reference, never by its value (R1.34, R1.106, R1.107)', async () => {
-    const made = bench();
+    const made = harness();
     const run = await made.release(7, 'one', lines);
     const [a, b] = (await made.report(run.id)).lines;
     expect(a?.changes[0]?.fields).toMatchObject([{ after: { state: 'secret', ref: 'env://DATABASE_URL' } }]);
@@ -69,7 +69,7 @@ describe('a secret of the plan', () => {
   });
 
   test('in the name of a resource is refused before the create (I1) [SEC-21]', async () => {
-    const made = bench();
+    const made = harness();
     const run = await made.release(7, 'one', [{ id: 'a', prefix: { secret: 'env://DATABASE_URL' }, things: { x: '1' } }]);
     expect((await made.report(run.id)).lines[0]?.problem?.code).toBe('SECRET_IN_IDENTITY');
     expect(made.provider.writes).toEqual([]);
@@ -79,7 +79,7 @@ describe('a secret of the plan', () => {
 
 describe('a secret in an unmarked provider field', () => {
   test('in an output is encrypted, passed to dependents and noted (R1.102, I1)', async () => {
-    const made = bench();
+    const made = harness();
     const run = await made.release(7, 'one', [lines[0] as object, { id: 'b', things: { b: { from: 'a.value' } } }]);
     const [a, b] = (await made.report(run.id)).lines;
     expect(a).toMatchObject({ outputs: { value: null }, notes: { withheld_outputs: expect.stringContaining('value') } });
@@ -89,7 +89,7 @@ describe('a secret in an unmarked provider field', () => {
   });
 
   test('in an id is not stored, and the resource is managed by its key (I1, I8)', async () => {
-    const made = bench();
+    const made = harness();
     made.secrets.set('DATABASE_URL', 'id-1');
     const [a] = lines as object[];
     const run = await made.release(7, 'one', [a as object]);
@@ -104,7 +104,7 @@ describe('a secret in an unmarked provider field', () => {
 });
 
 test('a secret that is resolved again is stored only as a fingerprint (I1)', async () => {
-  const made = bench();
+  const made = harness();
   await made.release(7, 'one', lines);
   const [entry] = made.memory.items().flatMap((item) => (item.sk === 'LEDGER#a' ? (item['entries'] as { secretFingerprints?: object }[]) : []));
   expect(entry?.secretFingerprints).toEqual({ 'env://DATABASE_URL': { key: expect.any(String), mac: expect.stringMatching(/^[0-9a-f]{64}$/) } });
@@ -112,7 +112,7 @@ test('a secret that is resolved again is stored only as a fingerprint (I1)', asy
 
 describe('the encrypted data of a run', () => {
   test('is deleted when the run finishes', async () => {
-    const made = bench();
+    const made = harness();
     await made.release(7, 'one', lines);
     expect(made.memory.writes.some((one) => one.key.sk === 'SEALED')).toBe(true);
     expect(decryptableRunItems(made.memory.items())).toEqual([]);
@@ -122,14 +122,14 @@ describe('the encrypted data of a run', () => {
     ['fails', { id: 'x', things: { x: '1' } }],
     ['is refused', { id: 'p', things: { p: '1' }, environment: 'production' }],
   ])('is deleted when the run %s', async (_how, line) => {
-    const made = bench();
+    const made = harness();
     made.provider.edit('x', 'in the way');
     await made.release(7, 'one', [...lines, line]);
     expect(decryptableRunItems(made.memory.items())).toEqual([]);
   });
 
   test('is resolved once, and again when a deployment resumes the run', async () => {
-    const made = bench();
+    const made = harness();
     const run = await made.release(7, 'one', [...lines, { id: 'c', things: { c: { from: 'a.url' } } }]);
     expect(run.phase).toBe('waiting');
     made.secrets.set('DATABASE_URL', 'rotated-since-then');

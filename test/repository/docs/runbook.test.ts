@@ -6,7 +6,7 @@ import { beforeAll, expect, test, vi } from 'vitest';
 import { lambdaHandler } from '../../../functions/runtime/chain.ts';
 import { handleInteraction } from '../../../functions/slack-interaction/interaction.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { drain, jobsOf, timing } from '../../aws/deployed-bench.ts';
+import { drain, jobsOf, timing } from '../../aws/deployed-harness.ts';
 import { configureApprovers, runAwaitingApproval, throughAws, wake, writeDecision } from '../../support/harness/approvals.ts';
 import { createHarness, type Harness } from '../../support/harness/harness.ts';
 import { type Jobs, recordOf } from '../../support/harness/poller.ts';

@@ -30,9 +30,4 @@ steps:
   - tick: 15
     expect: { kind: drift, status: complete, requests: 0, warnings: [POLICY_DOUBTFUL, POLICY_DOUBTFUL], writes: 0 }
   - command: drift --branch main --stack lockkeeper --text
-    expect:
-      {
-        exit: 0,
-        says: ["1 in sync", "`drift.lines` for preview refers to `evn`", "entry `Vercel variable NOPE`", "!entry `env:preview"],
-        writes: 0,
-      }
+    expect: { exit: 0, says: ["1 in sync", "`drift.lines` for preview refers to `evn`", "entry `Vercel variable NOPE`", "!entry `env:preview"], writes: 0 }

@@ -13,14 +13,14 @@ import type { SeedState } from './seeds.ts';
 const approvers = ['robin', 'alex', 'kim'] as const;
 
 /** Ports that bypass the gate, for writes made by the test itself. */
-const ungatedPorts = ({ simulator: { bench }, moves }: SeedState) => {
+const ungatedPorts = ({ simulator: { harness }, moves }: SeedState) => {
   const quiet = (): undefined => undefined;
   const log = { info: quiet, warn: quiet, error: quiet };
   let count = 0;
   return {
-    table: bench.memory.table,
-    queues: bench.queues.queues,
-    clock: bench.clock,
+    table: harness.memory.table,
+    queues: harness.queues.queues,
+    clock: harness.clock,
     timing: deployedTiming,
     log,
     ids: { fresh: () => `by hand ${moves.length}-${++count}` },
@@ -39,7 +39,7 @@ const headOf = ({ commits }: SeedState): string => `c${commits}`;
 
 export async function push(scene: SeedState): Promise<string> {
   scene.commits += 1;
-  scene.simulator.bench.clock.advance(1);
+  scene.simulator.harness.clock.advance(1);
   await commitTo(scene.simulator, headOf(scene), planOf(scene));
   scene.workers.push(await scene.simulator.send(pushHook(headOf(scene))));
   return `a push of ${headOf(scene)}`;
@@ -48,7 +48,7 @@ export async function push(scene: SeedState): Promise<string> {
 type Asking = Run & { readonly question: NonNullable<Run['question']> };
 
 function pickAwaitingRun({ simulator, random }: SeedState): Asking | undefined {
-  const asking = runsOf(simulator.bench).filter((run): run is Asking => run.phase === 'awaiting' && run.question !== undefined);
+  const asking = runsOf(simulator.harness).filter((run): run is Asking => run.phase === 'awaiting' && run.question !== undefined);
   return asking.length === 0 ? undefined : random.one(asking);
 }
 
@@ -59,11 +59,11 @@ async function answer(scene: SeedState): Promise<string> {
   const { q, digest } = run.question;
   const name = random.one(approvers);
   const verdict = random.chance(0.85) ? 'approve' : 'reject';
-  const at = simulator.bench.clock.now();
+  const at = simulator.harness.clock.now();
   const made = { verdict, person: { name, through: 'github' }, at: new Date(at).toISOString() } as const;
   const stands = await recordDecision(ungatedPorts(scene), { q, digest, run: run.id }, made);
   if (stands === made) simulator.answers.push({ run: run.id, q, digest, verdict, inTime: true, at, by: name });
-  await simulator.bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
+  await simulator.harness.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
   return `${name} decides ${verdict} on request ${q} of run ${run.id.slice(0, 6)}`;
 }
 
@@ -74,7 +74,7 @@ async function withdraw(scene: SeedState): Promise<string> {
   const name = random.one(approvers);
   if (!run) return 'no approval is pending';
   const { q, digest } = run.question;
-  const now = new Date(simulator.bench.clock.now()).toISOString();
+  const now = new Date(simulator.harness.clock.now()).toISOString();
   const given = { approve: '9999', reject: '0000' };
   const came = await withdrawDecision(ungatedPorts(scene), { q, digest, run: run.id }, { name, through: 'github' }, now, given);
   const { answers } = simulator;
@@ -86,7 +86,7 @@ async function withdraw(scene: SeedState): Promise<string> {
 
 async function cancel(scene: SeedState): Promise<string> {
   const { simulator, random } = scene;
-  const going = runsOf(simulator.bench).filter(({ phase }) => phase !== 'done');
+  const going = runsOf(simulator.harness).filter(({ phase }) => phase !== 'done');
   if (going.length === 0 || random.chance(0.7)) return 'nobody cancels';
   const run = random.one(going);
   await cancelRun(ungatedPorts(scene), run, { name: 'olga' });
@@ -95,7 +95,7 @@ async function cancel(scene: SeedState): Promise<string> {
 
 /** Makes the pending plan stale. */
 async function deletePlannedResource(scene: SeedState): Promise<string> {
-  const { provider } = scene.simulator.bench;
+  const { provider } = scene.simulator.harness;
   const things = provider.things();
   if (!pickAwaitingRun(scene) || things.length === 0) return 'no approval is pending';
   const { name } = scene.random.one(things);

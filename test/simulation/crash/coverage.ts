@@ -26,17 +26,17 @@ export const coverageLabels: Readonly<Record<Invariant, string>> = {
 export const invariants = Object.keys(coverageLabels) as readonly Invariant[];
 
 export function coverageOf(simulator: Simulator): InvariantCoverage {
-  const { bench, sent, ours, ends } = simulator;
-  const runs = runsOf(bench);
-  const items = bench.memory.items();
-  const receipts = bench.bucket.keys().filter((key) => key.startsWith('receipts/') && key.endsWith('/latest.json'));
+  const { harness, sent, ours, ends } = simulator;
+  const runs = runsOf(harness);
+  const items = harness.memory.items();
+  const receipts = harness.bucket.keys().filter((key) => key.startsWith('receipts/') && key.endsWith('/latest.json'));
   return {
     ...ends,
     I1: simulator.trace.filter(({ call }) => call.port === 'secrets').length,
     I2: rolledBack(simulator).length,
     I4: runs.filter(({ intent, gated }) => intent === 'plan' || gated).length,
-    I5: bench.provider.things().filter(({ id }) => !ours.has(id)).length,
-    I6: receipts.reduce((sum, key) => sum + bench.bucket.bodies(key).length - 1, 0),
+    I5: harness.provider.things().filter(({ id }) => !ours.has(id)).length,
+    I6: receipts.reduce((sum, key) => sum + harness.bucket.bodies(key).length - 1, 0),
     I7: sent.filter(({ run }) => run.environment === 'production').length,
     I9: writesInShared(simulator),
     I11: runs.length,
@@ -45,9 +45,9 @@ export function coverageOf(simulator: Simulator): InvariantCoverage {
 }
 
 /** Ledger writes in scopes that had more than one lease holder. */
-function writesInShared({ bench }: Simulator): number {
+function writesInShared({ harness }: Simulator): number {
   const holders = new Map<string, Set<unknown>>();
-  const writes = bench.memory.writes.filter(({ applied }) => applied);
+  const writes = harness.memory.writes.filter(({ applied }) => applied);
   for (const write of writes) {
     const holder = write.key.sk === 'LEASE' ? setTo(write, 'holder') : undefined;
     if (holder !== undefined) holders.set(write.key.pk, (holders.get(write.key.pk) ?? new Set()).add(holder));

@@ -6,11 +6,11 @@ import { runsOf } from '../property/state.ts';
 const due = new Set(['recorded', 'open', 'untold']);
 
 /** Whether the sweep has nothing left to do. */
-export function isIdle(bench: Harness): boolean {
+export function isIdle(harness: Harness): boolean {
   // A stalled worker may have taken the lease of a finished run. That lease expires on its own (P3).
   return (
-    runsOf(bench).every((run) => ['done', 'waiting', 'awaiting'].includes(run.phase) && !(run.outcome === 'failed' && run.resumeAt !== undefined)) &&
-    !bench.memory.each().some((item) => due.has(String(item['status']))) &&
-    liveLeases(bench).length === 0
+    runsOf(harness).every((run) => ['done', 'waiting', 'awaiting'].includes(run.phase) && !(run.outcome === 'failed' && run.resumeAt !== undefined)) &&
+    !harness.memory.each().some((item) => due.has(String(item['status']))) &&
+    liveLeases(harness).length === 0
   );
 }

@@ -32,10 +32,10 @@ test('a case ends with the same final checks as a scenario', async () => {
     async play(simulator) {
       await open(simulator, changes);
       await simulator.runUntilIdle();
-      const { send } = simulator.bench.provider.http;
-      simulator.bench.provider.http.send = async (request) => {
+      const { send } = simulator.harness.provider.http;
+      simulator.harness.provider.http.send = async (request) => {
         const answer = await send(request);
-        if (request.method === 'GET') simulator.bench.provider.remove('a');
+        if (request.method === 'GET') simulator.harness.provider.remove('a');
         return answer;
       };
       await simulator.hook(pullHook('synchronize', 7, 'one'));

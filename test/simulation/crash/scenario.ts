@@ -52,22 +52,22 @@ export interface InjectedFault {
   readonly by?: ReleaseTarget | undefined;
 }
 
-export const thingsAt = (bench: Harness): string[] =>
-  bench.provider
+export const thingsAt = (harness: Harness): string[] =>
+  harness.provider
     .things()
     .map(({ name }) => name)
     .sort();
 
 const newestOf = (runs: readonly Run[]): Run | undefined => [...runs].sort((one, other) => (one.startedAt < other.startedAt ? -1 : 1)).at(-1);
 
-export const newest = ({ bench }: Simulator): Run | undefined => newestOf(runsOf(bench));
+export const newest = ({ harness }: Simulator): Run | undefined => newestOf(runsOf(harness));
 
 /** A click by an eligible approver. */
 export const approve = { user: 'U0000ROBIN', button: 'Approve' } as const;
 
 /** Approves until no request is pending. */
 export async function approveAll(simulator: Simulator): Promise<void> {
-  for (let times = 0; times < 4 && runsOf(simulator.bench).some(({ phase }) => phase === 'awaiting'); times += 1) {
+  for (let times = 0; times < 4 && runsOf(simulator.harness).some(({ phase }) => phase === 'awaiting'); times += 1) {
     await simulator.click(approve);
     await simulator.runUntilIdle();
   }
@@ -75,7 +75,7 @@ export async function approveAll(simulator: Simulator): Promise<void> {
 
 /** Sends another webhook for the target's commit. */
 export async function release(simulator: Simulator, { pull, commit }: ReleaseTarget): Promise<Run> {
-  simulator.bench.clock.advance(1000);
+  simulator.harness.clock.advance(1000);
   await simulator.hook(pull === undefined ? pushHook(commit) : pullHook('synchronize', pull, commit));
   await simulator.runUntilIdle();
   await approveAll(simulator);
@@ -94,10 +94,10 @@ export async function finishScenario(simulator: Simulator, story: CrashScenario,
 }
 
 /** Checks that table, bucket and provider agree, and that no run secrets or messages remain. */
-function checkConsistency({ bench, ours, removed }: Simulator): string[] {
-  const strangers = bench.provider.things().filter(({ id }) => !ours.has(id));
+function checkConsistency({ harness, ours, removed }: Simulator): string[] {
+  const strangers = harness.provider.things().filter(({ id }) => !ours.has(id));
   return consistencyViolations(
-    bench,
+    harness,
     strangers.map(({ name }) => name),
   )
     .filter((one) => ![...removed].some((name) => one === `${name} is in the ledger and not at the provider`))
@@ -105,14 +105,14 @@ function checkConsistency({ bench, ours, removed }: Simulator): string[] {
 }
 
 /** A crash between removing an entry and its claim leaves a reclaimable claim (P4). Allows one per run. */
-function checkAbandonedClaims({ bench }: Simulator, { fault, overtaken }: InjectedFault): string[] {
-  const claims = abandonedClaims(bench);
+function checkAbandonedClaims({ harness }: Simulator, { fault, overtaken }: InjectedFault): string[] {
+  const claims = abandonedClaims(harness);
   return claims.length <= (fault === undefined ? 0 : overtaken ? 2 : 1) ? [] : [`P4: ${claims.length} claims are left of what is gone`];
 }
 
 /** Checks that the overtaking run completed despite the stalled one. */
-function overtook({ bench }: Simulator): string[] {
-  const runs = runsOf(bench).filter(({ outcome }) => outcome !== 'superseded');
+function overtook({ harness }: Simulator): string[] {
+  const runs = runsOf(harness).filter(({ outcome }) => outcome !== 'superseded');
   const run = newestOf(runs);
   return run === undefined || run.outcome === 'complete' ? [] : [`I11: the run that overtook another ended ${run.outcome} in ${run.phase}`];
 }
@@ -122,16 +122,16 @@ function overtook({ bench }: Simulator): string[] {
  * (I8). Returns the violations.
  */
 export async function runFinalChecks(simulator: Simulator, where: ReleaseTarget): Promise<string[]> {
-  const { bench } = simulator;
+  const { harness } = simulator;
   const wrong: string[] = [];
-  if (where.pull !== undefined && bench.code.pulls.get(where.pull)?.open === false)
+  if (where.pull !== undefined && harness.code.pulls.get(where.pull)?.open === false)
     return [...checkDestroyed(simulator, where), ...(await checkReplay(simulator)), ...simulator.violations()];
   if (!isReleased(newest(simulator), where)) wrong.push(...completed(await release(simulator, where)));
   const before = simulator.sent.length;
   wrong.push(...completed(await release(simulator, where)));
   simulator.ends.I3 += 1;
   wrong.push(...simulator.sent.slice(before).map(({ method, name }) => `I3: a second apply sent ${method} ${name}`));
-  if (where.things && thingsAt(bench).join() !== where.things.join()) wrong.push(`I2: the provider has ${thingsAt(bench)} and not ${where.things}`);
+  if (where.things && thingsAt(harness).join() !== where.things.join()) wrong.push(`I2: the provider has ${thingsAt(harness)} and not ${where.things}`);
   wrong.push(...(await checkReplay(simulator)), ...checkConsistency(simulator));
   if (where.pull === undefined) return [...wrong, ...simulator.violations()];
   await close(simulator, where);
@@ -146,7 +146,7 @@ const completed = (run: Run): string[] => (run.outcome === 'complete' ? [] : [`I
 
 /** Closes an open pull request or reopens a closed one, which starts the opposite kind of run. */
 export async function togglePullRequest(simulator: Simulator, where: ReleaseTarget): Promise<undefined> {
-  const { code } = simulator.bench;
+  const { code } = simulator.harness;
   const found = code.pulls.get(where.pull as number);
   if (found?.open !== false) await close(simulator, where);
   else {
@@ -158,20 +158,20 @@ export async function togglePullRequest(simulator: Simulator, where: ReleaseTarg
 
 /** Closes the pull request and sends the webhook. */
 export async function close(simulator: Simulator, { pull, commit }: ReleaseTarget): Promise<void> {
-  const { code } = simulator.bench;
+  const { code } = simulator.harness;
   const found = code.pulls.get(pull as number);
   if (found) code.pulls.set(found.number, { ...found, open: false });
   await simulator.hook(pullHook('closed', pull as number, commit));
 }
 
 /** I8: the scope's ledger is empty, and every remaining resource of ours belongs to another scope. */
-export function checkDestroyed({ bench, ours, ends }: Simulator, { pull }: ReleaseTarget): string[] {
+export function checkDestroyed({ harness, ours, ends }: Simulator, { pull }: ReleaseTarget): string[] {
   ends.I8 += 1;
-  const items = bench.memory.items();
+  const items = harness.memory.items();
   const ownScope = (scope: unknown): boolean => String(scope).endsWith(`#pr-${pull}`);
   const others = new Set(items.flatMap((item) => (item.sk === 'CLAIM' && !ownScope(item['scope']) ? [(item['identity'] as { key: string }).key] : [])));
   const managed = items.filter((item) => item.sk.startsWith('LEDGER#') && ownScope(item.pk) && (item['entries'] as unknown[]).length > 0);
-  const left = [...ours].flatMap((id) => thingById(bench, id) ?? []).filter(({ name }) => !others.has(`thing:${name}`));
+  const left = [...ours].flatMap((id) => thingById(harness, id) ?? []).filter(({ name }) => !others.has(`thing:${name}`));
   return [
     ...left.map(({ name }) => `I8: ${name}, which we made, has survived the destroy`),
     ...managed.map(({ pk, sk }) => `I8: ${pk} ${sk} still manages something`),

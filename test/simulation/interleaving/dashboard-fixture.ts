@@ -32,7 +32,7 @@ export interface Sent {
 export interface DashboardFixture {
   readonly kind: Kind;
   readonly environments: readonly string[];
-  readonly bench: Harness;
+  readonly harness: Harness;
   readonly sent: Sent[];
   /** The number of writes made during setup. */
   sentBefore: number;
@@ -52,14 +52,14 @@ export const people = ['mona', 'kim', 'lee', 'alex', 'sam'] as const;
 export async function createDashboardFixture(kind: Kind, clocks: 'exact' | 'skewed'): Promise<DashboardFixture> {
   const environments = environmentsOf[kind];
   const sent: Sent[] = [];
-  const bench = createHarness('deployed', {
+  const harness = createHarness('deployed', {
     ...(clocks === 'skewed' ? { timing: skewed, skewed: () => house.offBy() } : {}),
     provider: {
       async send<T>(request: ProviderRequest<T>): Promise<T> {
         const { method, path, body } = request;
         const given = body as { name?: string; value?: string } | undefined;
-        const before = bench.provider.things().find(({ id, name }) => (method === 'POST' ? name === given?.name : id === path.split('/')[1]));
-        const answer = await bench.provider.http.send(request);
+        const before = harness.provider.things().find(({ id, name }) => (method === 'POST' ? name === given?.name : id === path.split('/')[1]));
+        const answer = await harness.provider.http.send(request);
         if (method !== 'GET')
           sent.push({
             run: house.working?.run ?? '',
@@ -77,26 +77,26 @@ export async function createDashboardFixture(kind: Kind, clocks: 'exact' | 'skew
     ['x', '1'],
     ['y', '2'],
   ]);
-  const house: DashboardFixture = { kind, environments, bench, sent, sentBefore: 0, working: undefined, offBy: () => 0, wanted, back: () => undefined };
-  bench.code.people.set('mona', 'write').set('kim', 'write').set('lee', 'write').set('alex', 'write').set('sam', 'read');
-  bench.code.bots.add('helper[bot]');
+  const house: DashboardFixture = { kind, environments, harness, sent, sentBefore: 0, working: undefined, offBy: () => 0, wanted, back: () => undefined };
+  harness.code.people.set('mona', 'write').set('kim', 'write').set('lee', 'write').set('alex', 'write').set('sam', 'read');
+  harness.code.bots.add('helper[bot]');
   commitAs(house, 'c0');
-  bench.code.authors.set(commitOf('c0'), ['alex']);
-  await bench.push('c0');
-  await bench.quiet();
-  await approvePending(bench);
-  const start = bench.provider.names().join();
+  harness.code.authors.set(commitOf('c0'), ['alex']);
+  await harness.push('c0');
+  await harness.quiet();
+  await approvePending(harness);
+  const start = harness.provider.names().join();
   if (start !== 'x=1,y=2') throw new Error(`unexpected resources after setup: ${start}`);
-  const again = [bench.keep(), keepIssues(bench)];
-  const [written, history] = [sent.length, bench.code.history.length];
+  const again = [harness.keep(), keepIssues(harness)];
+  const [written, history] = [sent.length, harness.code.history.length];
   house.sentBefore = written;
   house.back = () => {
     for (const back of again) back();
     sent.length = written;
-    bench.code.history.length = history;
-    bench.code.issues.onCall = undefined;
-    bench.code.onAsk = undefined;
-    bench.memory.faults.clear();
+    harness.code.history.length = history;
+    harness.code.issues.onCall = undefined;
+    harness.code.onAsk = undefined;
+    harness.memory.faults.clear();
     house.working = undefined;
     house.offBy = () => 0;
     wanted.set('x', '1').set('y', '2');
@@ -105,7 +105,7 @@ export async function createDashboardFixture(kind: Kind, clocks: 'exact' | 'skew
 }
 
 /** Commits the current plan to the default branch without sending a webhook. */
-export function commitAs({ bench, kind, environments, wanted }: DashboardFixture, commit: string): void {
+export function commitAs({ harness, kind, environments, wanted }: DashboardFixture, commit: string): void {
   const sha = commitOf(commit);
   const [x, y] = [wanted.get('x'), wanted.get('y')];
   const apart = kind === 'both' ? [{ environments: ['staging'] }, { environments: ['production'] }] : [{}, {}];
@@ -113,10 +113,10 @@ export function commitAs({ bench, kind, environments, wanted }: DashboardFixture
     { id: 'a', ...apart[0], things: { x } },
     { id: 'b', ...apart[1], things: { y } },
   ];
-  bench.code.history.push(sha);
-  bench.code.commit(sha, planPath, planOf(lines, { environments: [...environments] }));
-  bench.code.commit(sha, 'lockkeeper.yaml', policyOf(kind, environments));
-  bench.code.tips.set(repository.defaultBranch, sha);
+  harness.code.history.push(sha);
+  harness.code.commit(sha, planPath, planOf(lines, { environments: [...environments] }));
+  harness.code.commit(sha, 'lockkeeper.yaml', policyOf(kind, environments));
+  harness.code.tips.set(repository.defaultBranch, sha);
 }
 
 export function policyOf(kind: Kind, environments: readonly string[]): string {
@@ -138,20 +138,20 @@ export function policyOf(kind: Kind, environments: readonly string[]): string {
 }
 
 /** Kim and lee approve every pending request. */
-export async function approvePending(bench: Harness): Promise<void> {
-  for (const run of runsOf(bench).filter(({ phase }) => phase === 'awaiting')) for (const name of ['kim', 'lee']) await approve(bench, run, name);
-  await bench.quiet();
+export async function approvePending(harness: Harness): Promise<void> {
+  for (const run of runsOf(harness).filter(({ phase }) => phase === 'awaiting')) for (const name of ['kim', 'lee']) await approve(harness, run, name);
+  await harness.quiet();
 }
 
-export async function approve(bench: Harness, run: Run, name: string): Promise<void> {
+export async function approve(harness: Harness, run: Run, name: string): Promise<void> {
   const { q, digest } = run.question as NonNullable<Run['question']>;
-  const at = new Date(bench.clock.now()).toISOString();
-  const writer = { table: bench.memory.table, ids: bench.world().ids };
+  const at = new Date(harness.clock.now()).toISOString();
+  const writer = { table: harness.memory.table, ids: harness.world().ids };
   await recordDecision(writer, { q, digest, run: run.id }, { verdict: 'approve', person: { name, through: 'github' }, at });
-  await bench.queues.queues.control({ format: 1, run: run.id, group: repository.id });
+  await harness.queues.queues.control({ format: 1, run: run.id, group: repository.id });
 }
 
-export const runsOf = (bench: Harness): Run[] => bench.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
+export const runsOf = (harness: Harness): Run[] => harness.memory.items().filter((item) => item['item'] === 'run') as unknown as Run[];
 
 function keepIssues({ code: { issues } }: Harness): () => void {
   const kept = issues.kept.map((one) => [one, [...one.edits], one.open, one.title, one.gone] as const);

@@ -8,12 +8,12 @@ import { type CheckboxSelection, type InterleavingState, issueOf } from './state
 
 /** @param heard all lost webhooks have been redelivered. */
 export function checkRequestOutcomes(stage: InterleavingState, tally: Record<string, number>, heard: boolean): string[] {
-  const { bench } = stage.house;
-  const known = requestsNow(bench);
-  const ticked = new Set(parseCheckboxes(bodyNow(bench)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckboxMarker(marker)] : [])));
-  const runs = runsOf(bench);
+  const { harness } = stage.house;
+  const known = requestsNow(harness);
+  const ticked = new Set(parseCheckboxes(bodyNow(harness)).flatMap(({ marker, ticked }) => (ticked ? [formatCheckboxMarker(marker)] : [])));
+  const runs = runsOf(harness);
   const ours = writtenByUs(stage);
-  const said = [...bench.code.comments.values()];
+  const said = [...harness.code.comments.values()];
 
   function endOf(tick: CheckboxSelection): string | undefined {
     const same = known.filter((one) => formatCheckboxMarker(one) === tick.text && one.by?.login === tick.login);
@@ -62,9 +62,9 @@ export function checkRequestOutcomes(stage: InterleavingState, tally: Record<str
 const writtenByUs = (stage: InterleavingState): ReadonlySet<string> =>
   new Set(issueOf(stage).edits.flatMap(({ by, body }) => (by?.ours ? parseCheckboxes(body ?? '').map(({ marker }) => formatCheckboxMarker(marker)) : [])));
 
-function startedTwice({ house: { bench } }: InterleavingState): string[] {
+function startedTwice({ house: { harness } }: InterleavingState): string[] {
   const by = Map.groupBy(
-    runsOf(bench).filter(({ options }) => options.ticked !== undefined),
+    runsOf(harness).filter(({ options }) => options.ticked !== undefined),
     ({ options }) => options.ticked?.tick,
   );
   return [...by].flatMap(([tick, runs]) => (runs.length > 1 ? [`[duplicate-run] started twice: ${tick} has ${runs.length} runs`] : []));

@@ -78,7 +78,7 @@ export function save(stage: InterleavingState): void {
   const one = random.one(saves);
   const login = random.chance(0.05) ? 'helper[bot]' : random.one(people);
   const before = new Map(parseCheckboxes(edits[0]?.body ?? '').map(({ marker, ticked }) => [formatCheckboxMarker(marker), ticked]));
-  house.bench.code.issues.edit(number, login, () => one.change(opened, random), login === 'helper[bot]' ? 'Bot' : 'User');
+  house.harness.code.issues.edit(number, login, () => one.change(opened, random), login === 'helper[bot]' ? 'Bot' : 'User');
   stage.saves += 1;
   const [saved] = edits;
   const heard = !random.chance(0.12);
@@ -95,12 +95,12 @@ export function save(stage: InterleavingState): void {
   if (random.chance(0.1)) stage.webhooks.push(login);
 }
 
-export const issueOf = ({ house: { bench } }: InterleavingState) => theIssue(bench) as (typeof bench.code.issues.kept)[number];
+export const issueOf = ({ house: { harness } }: InterleavingState) => theIssue(harness) as (typeof harness.code.issues.kept)[number];
 
 /** The stored request for this exact marker. */
-export function itemOf({ house: { bench } }: InterleavingState, marker: CheckboxMarker): DashboardRequest | undefined {
+export function itemOf({ house: { harness } }: InterleavingState, marker: CheckboxMarker): DashboardRequest | undefined {
   const { pk, sk } = dashboardRequestKey(repository.id, checkboxId(marker));
-  return bench.memory.peek(pk, sk) as unknown as DashboardRequest | undefined;
+  return harness.memory.peek(pk, sk) as unknown as DashboardRequest | undefined;
 }
 
 function knownOf(stage: InterleavingState, marker: CheckboxMarker): CheckboxSelection['before'] {
@@ -110,7 +110,7 @@ function knownOf(stage: InterleavingState, marker: CheckboxMarker): CheckboxSele
 }
 
 export function note(stage: InterleavingState, what: string): void {
-  stage.trace.push(`${new Date(stage.house.bench.clock.now()).toISOString().slice(11, 23)} ${what}`);
+  stage.trace.push(`${new Date(stage.house.harness.clock.now()).toISOString().slice(11, 23)} ${what}`);
 }
 
 /** Whether Lockkeeper made the latest edit. */

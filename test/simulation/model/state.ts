@@ -45,7 +45,7 @@ export interface Work {
 }
 
 export interface ModelState {
-  readonly bench: Harness;
+  readonly harness: Harness;
   readonly setting: Setting;
   past: History;
   /** Violations on the current path. */
@@ -75,9 +75,9 @@ export function createModelState(setting: Setting, judgeWrite: (stage: ModelStat
       return answer;
     },
   };
-  const bench = createHarness(setting.stack, { provider: watched });
-  parts.provider = bench.provider;
-  const stage: ModelState = { bench, setting, past: emptyHistory, broken: [], working };
+  const harness = createHarness(setting.stack, { provider: watched });
+  parts.provider = harness.provider;
+  const stage: ModelState = { harness, setting, past: emptyHistory, broken: [], working };
   return stage;
 }
 
@@ -94,18 +94,18 @@ export interface Sent {
   readonly late: boolean;
 }
 
-function sentBy({ bench, working }: ModelState, { method, path, body }: ProviderRequest<unknown>): Sent {
+function sentBy({ harness, working }: ModelState, { method, path, body }: ProviderRequest<unknown>): Sent {
   const id = path.split('/')[1];
-  const found = bench.provider.things().find((one) => one.id === id);
+  const found = harness.provider.things().find((one) => one.id === id);
   const { name, value } = (body ?? {}) as { name?: string; value?: string };
   const work = working.getStore();
   const message = work?.message as { run: string; line?: string };
-  const run = bench.memory.peek(`RUN#${message.run}`, 'META') as unknown as Run;
+  const run = harness.memory.peek(`RUN#${message.run}`, 'META') as unknown as Run;
   return { method, name: found?.name ?? name ?? '', id, to: value, from: found?.value, run, line: message.line ?? '', late: work?.late === true };
 }
 
-export async function deliver({ bench, working }: ModelState, message: Queued): Promise<void> {
-  await working.run({ message: message.message, late: isLate(bench, message) }, () => bench.deliver(message));
+export async function deliver({ harness, working }: ModelState, message: Queued): Promise<void> {
+  await working.run({ message: message.message, late: isLate(harness, message) }, () => harness.deliver(message));
 }
 
 function isLate({ memory }: Harness, { queue, message }: Queued): boolean {
@@ -121,29 +121,29 @@ export const quiet = (stage: ModelState): Promise<void> => until(stage, async ()
 
 /** Delivers until the condition holds or the queues are empty. */
 export async function until(stage: ModelState, holds: () => Promise<boolean>): Promise<void> {
-  const { bench } = stage;
-  for (let at = bench.queues.nextAt(), count = 0; at !== undefined && !(await holds()); at = bench.queues.nextAt(), count += 1) {
+  const { harness } = stage;
+  for (let at = harness.queues.nextAt(), count = 0; at !== undefined && !(await holds()); at = harness.queues.nextAt(), count += 1) {
     if (count > 500) throw new Error('the model does not come to rest');
-    if (at > bench.clock.now()) bench.clock.set(at);
-    await deliver(stage, bench.queues.takeAt(0) as Queued);
+    if (at > harness.clock.now()) harness.clock.set(at);
+    await deliver(stage, harness.queues.takeAt(0) as Queued);
   }
 }
 
 /** Delivers due messages and their immediate follow-ups. */
 export async function dueNow(stage: ModelState): Promise<void> {
-  const { bench } = stage;
-  const now = bench.clock.now() + 500;
-  await until(stage, async () => (bench.queues.nextAt() ?? 0) > now);
+  const { harness } = stage;
+  const now = harness.clock.now() + 500;
+  await until(stage, async () => (harness.queues.nextAt() ?? 0) > now);
 }
 
 /** Pushes one of the setting's commits to the default branch. */
-export async function push({ bench, setting }: ModelState, start: string, commit = start): Promise<string> {
-  bench.code.commit(commitOf(commit), planPath, planOf(setting.commits[commit] ?? []));
-  bench.code.commit(commitOf(commit), policyPath, policyOf(setting));
-  bench.code.authors.set(commitOf(commit), ['mona']);
-  bench.code.tips.set('main', commitOf(commit));
+export async function push({ harness, setting }: ModelState, start: string, commit = start): Promise<string> {
+  harness.code.commit(commitOf(commit), planPath, planOf(setting.commits[commit] ?? []));
+  harness.code.commit(commitOf(commit), policyPath, policyOf(setting));
+  harness.code.authors.set(commitOf(commit), ['mona']);
+  harness.code.tips.set('main', commitOf(commit));
   const run = { intent: 'follow', commit, start, environment: 'production', scope: 'main', branch: 'main', triggeredBy: 'mona', options: { busy: 'wait' } };
-  return bench.command(run as Parameters<Harness['command']>[0]);
+  return harness.command(run as Parameters<Harness['command']>[0]);
 }
 
 function policyOf({ people, required, recheck }: Setting): string {

@@ -34,9 +34,9 @@ const refuse = (sentences: readonly string[]): void => {
 
 /** Clears faults and resumes stalled functions. */
 async function stopFaults(stage: PropertyState): Promise<void> {
-  const { bench } = stage;
-  bench.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
-  bench.provider.faults.clear();
+  const { harness } = stage;
+  harness.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
+  harness.provider.faults.clear();
   stage.held.clear();
   await resumeStalled(stage);
 }
@@ -46,18 +46,18 @@ const sweeps = 8;
 
 /** Delivers and sweeps until idle, then checks the invariants. */
 async function runUntilIdle(stage: PropertyState): Promise<void> {
-  const { bench } = stage;
+  const { harness } = stage;
   await quiet(stage);
   for (let times = 0; times < sweeps && (times === 0 || isMoving(stage)); times += 1) {
-    bench.clock.advance(20 * 60_000);
-    await bench.sweepOnce();
+    harness.clock.advance(20 * 60_000);
+    await harness.sweepOnce();
     await quiet(stage);
   }
   refuse(always.flatMap((oracle) => oracle(stage)));
 }
 
-const isMoving = ({ bench }: PropertyState): boolean =>
-  runsOf(bench).some((run) => !['done', 'waiting', 'awaiting'].includes(run.phase) || (run.resumeAt !== undefined && run.outcome === 'failed'));
+const isMoving = ({ harness }: PropertyState): boolean =>
+  runsOf(harness).some((run) => !['done', 'waiting', 'awaiting'].includes(run.phase) || (run.resumeAt !== undefined && run.outcome === 'failed'));
 
 export async function end(stage: PropertyState): Promise<void> {
   await stopFaults(stage);
@@ -76,7 +76,7 @@ export async function end(stage: PropertyState): Promise<void> {
 }
 
 /** Whether a CLI run is unfinished. Such a run is independent of the pull request's state. */
-const hasCommand = ({ bench }: PropertyState): boolean => runsOf(bench).some((run) => run.intent === 'apply' && run.phase !== 'done');
+const hasCommand = ({ harness }: PropertyState): boolean => runsOf(harness).some((run) => run.intent === 'apply' && run.phase !== 'done');
 
 async function endProtected(stage: PropertyState): Promise<void> {
   await applied(stage, () => release(stage));
@@ -86,13 +86,13 @@ async function endProtected(stage: PropertyState): Promise<void> {
 
 /** Finishes a run by approving its requests and completing its deployment. */
 async function runToCompletion(stage: PropertyState, start: () => Promise<unknown>): Promise<Run> {
-  stage.bench.clock.advance(10_000);
+  stage.harness.clock.advance(10_000);
   await start();
   for (let times = 0; times < 6; times += 1) {
     await runUntilIdle(stage);
-    const waiting = runsOf(stage.bench).filter((run) => run.phase === 'waiting');
+    const waiting = runsOf(stage.harness).filter((run) => run.phase === 'waiting');
     if (awaitingRun(stage)) await answer(stage, 'approve');
-    else if (waiting.length > 0) await stage.bench.deployed(stage.commit, 'success');
+    else if (waiting.length > 0) await stage.harness.deployed(stage.commit, 'success');
     else break;
   }
   return newestRun(stage) as Run;
@@ -109,30 +109,30 @@ async function applied(stage: PropertyState, start: () => Promise<unknown>): Pro
   }
   if (run.outcome !== 'complete')
     refuse([
-      `final apply: no way on: ${told.join(' | ')} | ${run.outcome}: ${codesOf(stage, run).join(', ')} ${JSON.stringify(reportsOf(stage.bench, run.id).at(-1))}`,
+      `final apply: no way on: ${told.join(' | ')} | ${run.outcome}: ${codesOf(stage, run).join(', ')} ${JSON.stringify(reportsOf(stage.harness, run.id).at(-1))}`,
     ]);
   refuse(notAsPlanned(stage));
 }
 
 /** The error codes of a run. */
-function codesOf({ bench }: PropertyState, run: Run): string[] {
-  const report = reportsOf(bench, run.id).at(-1);
+function codesOf({ harness }: PropertyState, run: Run): string[] {
+  const report = reportsOf(harness, run.id).at(-1);
   const problems = [report?.problem, ...(report?.lines.map((line) => line.problem) ?? [])];
   return [...new Set(problems.flatMap((problem) => problem?.code ?? []))];
 }
 
 /** Resolves a refusal as a user would. */
 async function resolveRefusal(stage: PropertyState, codes: readonly string[], start: () => Promise<unknown>): Promise<void> {
-  const { bench } = stage;
+  const { harness } = stage;
   if (codes.includes('OWNED_BY_OTHER_SCOPE')) {
     await closePull(stage, otherPull);
     await quiet(stage);
   }
   if (codes.includes('ADOPT_REQUIRED')) {
-    for (const thing of bench.provider.things()) if (!stage.ours.has(thing.id)) bench.provider.remove(thing.name, thing.place);
+    for (const thing of harness.provider.things()) if (!stage.ours.has(thing.id)) harness.provider.remove(thing.name, thing.place);
   }
-  if (codes.includes('PARAM_INVALID')) for (const name of keptNames(stage.plan)) if (!bench.provider.find(name)) makeOutside(stage, name, strangerValue);
-  if (codes.includes('EXTERNAL_FAILED')) await bench.deployed(stage.commit, 'success');
+  if (codes.includes('PARAM_INVALID')) for (const name of keptNames(stage.plan)) if (!harness.provider.find(name)) makeOutside(stage, name, strangerValue);
+  if (codes.includes('EXTERNAL_FAILED')) await harness.deployed(stage.commit, 'success');
   if (codes.includes('DRIFT_CHANGED')) return void (await command(stage, 'apply', true));
   await start();
 }
@@ -149,19 +149,19 @@ async function secondApply(stage: PropertyState): Promise<void> {
 async function replay(stage: PropertyState): Promise<void> {
   const before = stateSnapshot(stage);
   const messages = stage.delivered.filter((_, at) => at % Math.ceil(stage.delivered.length / 60) === 0);
-  for (const message of [...messages, ...stage.delivered.slice(-10)]) stage.bench.queues.deliver({ ...message });
+  for (const message of [...messages, ...stage.delivered.slice(-10)]) stage.harness.queues.deliver({ ...message });
   await runUntilIdle(stage);
   refuse(differing(before, stateSnapshot(stage)).map((part) => `I10: ${part} changed when messages came again`));
 }
 
 /** I8: a destroy empties the ledger and deletes everything we created, unless it was moved. */
 async function destroyed(stage: PropertyState): Promise<void> {
-  const { bench } = stage;
+  const { harness } = stage;
   if (isOpen(stage, otherPull)) await runToCompletion(stage, () => closePull(stage, otherPull));
   const run = await runToCompletion(stage, () => closePull(stage));
   refuse(run.outcome === 'complete' ? [] : [`I8: the destroy ended ${run.outcome}: ${codesOf(stage, run).join(', ')}`]);
-  const left = [...stage.ours].flatMap((id) => thingById(bench, id) ?? []).filter(({ id }) => !stage.moved.has(id));
-  const managed = bench.memory.items((item) => item.sk.startsWith('LEDGER#') && (item['entries'] as unknown[]).length > 0);
+  const left = [...stage.ours].flatMap((id) => thingById(harness, id) ?? []).filter(({ id }) => !stage.moved.has(id));
+  const managed = harness.memory.items((item) => item.sk.startsWith('LEDGER#') && (item['entries'] as unknown[]).length > 0);
   refuse([
     ...left.map((thing) => `I8: ${thing.name} (${thing.id}) that we made has survived the destroy`),
     ...managed.map((item) => `I8: ${item.pk} ${item.sk} still manages something`),

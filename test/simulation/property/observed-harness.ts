@@ -34,7 +34,7 @@ export interface Sent {
 }
 
 export interface ObservedHarness {
-  readonly bench: Harness;
+  readonly harness: Harness;
   readonly sent: Sent[];
   /** Ids of the resources that Lockkeeper created. */
   readonly ours: Set<string>;
@@ -73,8 +73,8 @@ const echoed = ({ problem }: LockkeeperError, value = ''): LockkeeperError =>
 const nameOf = (entry: Entry): string => entry.key.slice('thing:'.length);
 
 /** Everything the scope has in its ledger. */
-export const entriesIn = (bench: Harness, scope?: string): Entry[] =>
-  bench.memory
+export const entriesIn = (harness: Harness, scope?: string): Entry[] =>
+  harness.memory
     .items((item) => item.sk.startsWith('LEDGER#') && (scope === undefined || item.pk === `SCOPE#${scope}`))
     .flatMap((item) => item['entries'] as Entry[]);
 
@@ -83,17 +83,17 @@ export function createObservedHarness(parts: HarnessOptions = {}, stack: 'embedd
   const sent: Sent[] = [];
   const ours = new Set<string>();
   const delivered: Queued[] = [];
-  const watched: ProviderHttp = { send: (request) => (request.method === 'GET' ? bench.provider.http.send(request) : write(request)) };
-  const bench: Harness = createHarness(stack, { provider: watched, registry, thingId, ...parts });
+  const watched: ProviderHttp = { send: (request) => (request.method === 'GET' ? harness.provider.http.send(request) : write(request)) };
+  const harness: Harness = createHarness(stack, { provider: watched, registry, thingId, ...parts });
 
   async function write<T>(request: ProviderRequest<T>): Promise<T> {
     const { message } = working.getStore() as Queued & { message: { run: string; line?: string } };
-    const run = bench.memory.peek(`RUN#${message.run}`, 'META') as unknown as Run;
+    const run = harness.memory.peek(`RUN#${message.run}`, 'META') as unknown as Run;
     const scope = scopeOfRun(run);
     const body = request.body as { name?: string; value?: string; place?: string } | undefined;
     const id = request.path.split('/')[1];
-    const name = body?.name ?? thingById(bench, id)?.name ?? '?';
-    const before = thingById(bench, id) ?? bench.provider.find(name);
+    const name = body?.name ?? thingById(harness, id)?.name ?? '?';
+    const before = thingById(harness, id) ?? harness.provider.find(name);
     const seen = {
       method: request.method as Sent['method'],
       name,
@@ -101,17 +101,17 @@ export function createObservedHarness(parts: HarnessOptions = {}, stack: 'embedd
       from: before?.value,
       run,
       line: message.line ?? '(settle)',
-      at: bench.clock.now(),
-      lease: bench.memory.peek(`SCOPE#${scope}`, 'LEASE'),
-      after: bench.memory.writes.length,
-      entry: entriesIn(bench, scope).find((entry) => nameOf(entry) === name),
+      at: harness.clock.now(),
+      lease: harness.memory.peek(`SCOPE#${scope}`, 'LEASE'),
+      after: harness.memory.writes.length,
+      entry: entriesIn(harness, scope).find((entry) => nameOf(entry) === name),
     };
     try {
-      return await bench.provider.http.send(request);
+      return await harness.provider.http.send(request);
     } catch (error) {
       throw error instanceof LockkeeperError && error.code === 'PROVIDER_INVALID' ? echoed(error, body?.value) : error;
     } finally {
-      const after = id === undefined ? bench.provider.find(name) : thingById(bench, id);
+      const after = id === undefined ? harness.provider.find(name) : thingById(harness, id);
       const done =
         request.method === 'POST' ? before === undefined && after !== undefined : request.method === 'DELETE' ? after === undefined : before !== undefined;
       if (request.method === 'POST' && done && after) ours.add(after.id);
@@ -120,16 +120,16 @@ export function createObservedHarness(parts: HarnessOptions = {}, stack: 'embedd
   }
 
   return {
-    bench,
+    harness,
     sent,
     ours,
     delivered,
     deliver(message) {
       delivered.push(message);
-      return working.run(message, () => bench.deliver(message));
+      return working.run(message, () => harness.deliver(message));
     },
     working: (message, work) => working.run(message, work),
   };
 }
 
-export const thingById = (bench: Harness, id: string | undefined) => bench.provider.things().find((one) => one.id === id);
+export const thingById = (harness: Harness, id: string | undefined) => harness.provider.things().find((one) => one.id === id);

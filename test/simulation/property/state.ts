@@ -58,7 +58,7 @@ export interface PropertyState extends ObservedHarness {
 }
 
 /** The oracles' input. */
-export type Observations = Pick<PropertyState, 'bench' | 'sent' | 'ours' | 'moved' | 'ambiguous' | 'answers' | 'deliveries'> & {
+export type Observations = Pick<PropertyState, 'harness' | 'sent' | 'ours' | 'moved' | 'ambiguous' | 'answers' | 'deliveries'> & {
   readonly plan: readonly unknown[];
 };
 
@@ -67,10 +67,10 @@ export const otherPull = 8;
 
 export function createPropertyState(story: PropertyScenario): PropertyState {
   const house = createObservedHarness();
-  const { bench } = house;
-  for (const [name, value] of Object.entries(secrets)) bench.secrets.set(name, value);
-  for (let n = 0; n < story.strangers; n += 1) bench.provider.edit(strangerName(n), strangerValue);
-  bench.clock.advance(5_000);
+  const { harness } = house;
+  for (const [name, value] of Object.entries(secrets)) harness.secrets.set(name, value);
+  for (let n = 0; n < story.strangers; n += 1) harness.provider.edit(strangerName(n), strangerValue);
+  harness.clock.advance(5_000);
   const plans = planner(story.strangers);
   return {
     ...house,
@@ -91,82 +91,82 @@ export function createPropertyState(story: PropertyScenario): PropertyState {
   };
 }
 
-export const isOpen = ({ bench }: PropertyState, number = pullNumber): boolean => bench.code.pulls.get(number)?.open === true;
+export const isOpen = ({ harness }: PropertyState, number = pullNumber): boolean => harness.code.pulls.get(number)?.open === true;
 
 /** Commits the current plan and sends its event. */
 export async function release(stage: PropertyState): Promise<void> {
-  const { bench, plan } = stage;
+  const { harness, plan } = stage;
   stage.commit = `c${++stage.commits}`;
-  bench.clock.advance(1);
-  if (stage.story.where === 'protected') return void (await bench.push(stage.commit, changesOf(plan)));
-  bench.pull(pullNumber, stage.commit, changesOf(plan));
-  await bench.event('synchronize', pullNumber, stage.commit);
+  harness.clock.advance(1);
+  if (stage.story.where === 'protected') return void (await harness.push(stage.commit, changesOf(plan)));
+  harness.pull(pullNumber, stage.commit, changesOf(plan));
+  await harness.event('synchronize', pullNumber, stage.commit);
 }
 
 /** Sends another event for the newest commit. */
 export async function again(stage: PropertyState): Promise<void> {
-  const { bench } = stage;
+  const { harness } = stage;
   if (stage.commit === '') return release(stage);
-  bench.clock.advance(1);
-  if (stage.story.where === 'protected') await bench.push(stage.commit);
-  else await bench.event('synchronize', pullNumber, stage.commit);
+  harness.clock.advance(1);
+  if (stage.story.where === 'protected') await harness.push(stage.commit);
+  else await harness.event('synchronize', pullNumber, stage.commit);
 }
 
 /** Starts a CLI run of the newest commit. */
 export async function command(stage: PropertyState, intent: 'plan' | 'apply', reconcile = false): Promise<string | undefined> {
-  const { bench, story } = stage;
+  const { harness, story } = stage;
   if (stage.commit === '') return undefined;
-  bench.clock.advance(1);
+  harness.clock.advance(1);
   const where =
     story.where === 'protected' ? { environment: 'production', scope: 'main', branch: 'main' } : { scope: `pr-${pullNumber}`, branch: `feat-${pullNumber}` };
-  return bench.command({ intent, commit: stage.commit, ...where, options: { busy: 'wait', ...(reconcile ? { reconcile } : {}) } });
+  return harness.command({ intent, commit: stage.commit, ...where, options: { busy: 'wait', ...(reconcile ? { reconcile } : {}) } });
 }
 
 export async function closePull(stage: PropertyState, number = pullNumber): Promise<void> {
-  const { bench } = stage;
-  const pull = bench.code.pulls.get(number);
+  const { harness } = stage;
+  const pull = harness.code.pulls.get(number);
   if (!pull?.open) return;
-  bench.code.pulls.set(number, { ...pull, open: false });
-  await bench.event('closed', number, (number === pullNumber ? stage.commit : stage.otherCommit) as string);
+  harness.code.pulls.set(number, { ...pull, open: false });
+  await harness.event('closed', number, (number === pullNumber ? stage.commit : stage.otherCommit) as string);
 }
 
 export async function reopenPull(stage: PropertyState): Promise<void> {
-  const { bench } = stage;
-  const pull = bench.code.pulls.get(pullNumber);
+  const { harness } = stage;
+  const pull = harness.code.pulls.get(pullNumber);
   if (!pull || pull.open) return;
-  bench.code.pulls.set(pullNumber, { ...pull, open: true });
-  await bench.event('reopened', pullNumber, stage.commit);
+  harness.code.pulls.set(pullNumber, { ...pull, open: true });
+  await harness.event('reopened', pullNumber, stage.commit);
 }
 
-export const awaitingRun = ({ bench }: PropertyState): Run | undefined => runsOf(bench).find((run) => run.phase === 'awaiting');
+export const awaitingRun = ({ harness }: PropertyState): Run | undefined => runsOf(harness).find((run) => run.phase === 'awaiting');
 
-export const runsOf = (bench: Pick<Harness, 'memory'>): Run[] => bench.memory.items((item) => item['item'] === 'run') as unknown as Run[];
+export const runsOf = (harness: Pick<Harness, 'memory'>): Run[] => harness.memory.items((item) => item['item'] === 'run') as unknown as Run[];
 
 const isOlder = (one: Run, other: Run): boolean => (one.startedAt === other.startedAt ? one.id < other.id : one.startedAt < other.startedAt);
 
-export const newestRun = ({ bench }: PropertyState): Run | undefined =>
-  runsOf(bench).reduce<Run | undefined>((newest, run) => (newest && isOlder(run, newest) ? newest : run), undefined);
+export const newestRun = ({ harness }: PropertyState): Run | undefined =>
+  runsOf(harness).reduce<Run | undefined>((newest, run) => (newest && isOlder(run, newest) ? newest : run), undefined);
 
 /** Decides the open request as a local user and wakes its run. */
 export async function answer(stage: PropertyState, verdict: Answer['verdict'], by = localUser.name): Promise<void> {
-  const { bench } = stage;
+  const { harness } = stage;
   const run = awaitingRun(stage);
   if (!run?.question) return;
   const { q, digest } = run.question;
-  const at = bench.clock.now();
-  const writer = { table: bench.memory.table, ids: bench.world().ids };
+  const at = harness.clock.now();
+  const writer = { table: harness.memory.table, ids: harness.world().ids };
   await recordDecision(writer, { q, digest, run: run.id }, { verdict, person: { ...localUser, name: by }, at: new Date(at).toISOString() });
   stage.answers.push({ run: run.id, q, digest, verdict, inTime: run.phase === 'awaiting', at });
-  await bench.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
+  await harness.queues.queues.control({ format: 1, run: run.id, group: run.repository.id });
 }
 
 /** Creates or changes a resource by hand. */
 export function makeOutside(stage: PropertyState, name: string, value: string): void {
-  const { bench } = stage;
-  const known = bench.provider.find(name);
-  const made = bench.provider.edit(name, value);
+  const { harness } = stage;
+  const known = harness.provider.find(name);
+  const made = harness.provider.edit(name, value);
   if (known) return;
-  const intended = entriesIn(bench).some((entry) => entry.createdBy === 'intent' && entry.key === `thing:${name}`);
+  const intended = entriesIn(harness).some((entry) => entry.createdBy === 'intent' && entry.key === `thing:${name}`);
   if (intended || stage.standing.length > 0) stage.ambiguous.add(made.id);
 }
 

@@ -13,38 +13,38 @@ const one = [{ id: 'a', things: { x: '1' } }];
 const isWrite = (name: string): boolean => name === 'table.write';
 const rechecked = JSON.stringify({ version: 1, environments: { production: { recheck: true } } });
 
-const writer = (bench: Harness) => ({ table: bench.memory.table, ids: bench.world().ids });
+const writer = (harness: Harness) => ({ table: harness.memory.table, ids: harness.world().ids });
 let words = 0;
-const origin = (bench: Harness) => ({
+const origin = (harness: Harness) => ({
   by: { name: 'ada', through: 'github' } as const,
   start: `word ${++words}`,
-  at: new Date(bench.clock.now()).toISOString(),
+  at: new Date(harness.clock.now()).toISOString(),
 });
-const startFreeze = (bench: Harness) => freeze(writer(bench), repository.id, 'production', origin(bench), '2h', 'year end');
-async function endFreeze(bench: Harness): Promise<void> {
-  bench.clock.advance(1000);
-  await unfreeze(writer(bench), repository.id, 'production', origin(bench));
+const startFreeze = (harness: Harness) => freeze(writer(harness), repository.id, 'production', origin(harness), '2h', 'year end');
+async function endFreeze(harness: Harness): Promise<void> {
+  harness.clock.advance(1000);
+  await unfreeze(writer(harness), repository.id, 'production', origin(harness));
 }
 
-const openRequests = (bench: Harness) => bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
+const openRequests = (harness: Harness) => harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['state'] === 'open');
 
 /** Crashes the approval check at its nth write, then freezes production. Undefined if it has fewer writes. */
-async function frozenAt(nth: number, policy?: string): Promise<{ bench: Harness; id: string; began: boolean } | undefined> {
-  const bench = createHarness();
-  if (policy) putPolicy(bench, policy);
-  const run = await runAwaitingApproval(bench, one);
-  await writeDecision(bench, run, 'approve');
-  await wake(bench, run);
-  const message = await deliverUntil(bench, (next) => comesFrom(next, 'guard'));
+async function frozenAt(nth: number, policy?: string): Promise<{ harness: Harness; id: string; began: boolean } | undefined> {
+  const harness = createHarness();
+  if (policy) putPolicy(harness, policy);
+  const run = await runAwaitingApproval(harness, one);
+  await writeDecision(harness, run, 'approve');
+  await wake(harness, run);
+  const message = await deliverUntil(harness, (next) => comesFrom(next, 'guard'));
   if (!message) throw new Error('no guard');
-  bench.fates.plan(nth, 'before', isWrite);
-  await bench.deliver(bench.queues.takeAt(bench.queues.waiting().indexOf(message)) ?? message);
-  if (bench.fates.met() === undefined) return undefined;
-  const began = (await bench.run(run.id)).phase === 'applying';
-  await startFreeze(bench);
-  await bench.quiet();
-  for (let times = 0; times < 4; times += 1) await bench.sweep();
-  return { bench, id: run.id, began };
+  harness.fates.plan(nth, 'before', isWrite);
+  await harness.deliver(harness.queues.takeAt(harness.queues.waiting().indexOf(message)) ?? message);
+  if (harness.fates.met() === undefined) return undefined;
+  const began = (await harness.run(run.id)).phase === 'applying';
+  await startFreeze(harness);
+  await harness.quiet();
+  for (let times = 0; times < 4; times += 1) await harness.sweep();
+  return { harness, id: run.id, began };
 }
 
 describe.each([
@@ -56,16 +56,16 @@ describe.each([
     for (let nth = 0; ; nth += 1) {
       const stood = await frozenAt(nth, policy);
       if (stood === undefined) break;
-      const { bench, id, began } = stood;
+      const { harness, id, began } = stood;
       if (began) continue;
       parked.push(nth);
-      const run = await bench.run(id);
-      expect([nth, run.phase, run.question?.q, run.honoured, bench.provider.writes.length]).toEqual([nth, 'awaiting', 1, undefined, 0]);
-      expect([nth, ...openRequests(bench).map((item) => [item['run'], item['repo']])]).toEqual([nth, [id, repository.id]]);
-      await endFreeze(bench);
-      await bench.sweep();
-      expect([nth, (await bench.run(id)).outcome, (await bench.report(id)).decisions?.length]).toEqual([nth, 'complete', 1]);
-      expect([nth, openRequests(bench), consistencyViolations(bench), [...bench.states.open]]).toEqual([nth, [], [], []]);
+      const run = await harness.run(id);
+      expect([nth, run.phase, run.question?.q, run.honoured, harness.provider.writes.length]).toEqual([nth, 'awaiting', 1, undefined, 0]);
+      expect([nth, ...openRequests(harness).map((item) => [item['run'], item['repo']])]).toEqual([nth, [id, repository.id]]);
+      await endFreeze(harness);
+      await harness.sweep();
+      expect([nth, (await harness.run(id)).outcome, (await harness.report(id)).decisions?.length]).toEqual([nth, 'complete', 1]);
+      expect([nth, openRequests(harness), consistencyViolations(harness), [...harness.states.open]]).toEqual([nth, [], [], []]);
     }
     // Covers the claim, consuming the decision and closing the request.
     expect(parked.length).toBeGreaterThan(5);
@@ -75,54 +75,54 @@ describe.each([
     for (let nth = 0; ; nth += 1) {
       const stood = await frozenAt(nth, policy);
       if (stood === undefined) break;
-      const { bench, id, began } = stood;
+      const { harness, id, began } = stood;
       if (began) continue;
-      const run = await bench.run(id);
-      await withdrawDecisionByDigest({ ...bench.world(), table: bench.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', localUser);
-      await endFreeze(bench);
-      await bench.sweep();
-      expect([nth, (await bench.run(id)).phase, bench.provider.writes.length]).toEqual([nth, 'awaiting', 0]);
+      const run = await harness.run(id);
+      await withdrawDecisionByDigest({ ...harness.world(), table: harness.memory.table }, repository.id, run.question?.digest.slice(0, 12) ?? '', localUser);
+      await endFreeze(harness);
+      await harness.sweep();
+      expect([nth, (await harness.run(id)).phase, harness.provider.writes.length]).toEqual([nth, 'awaiting', 0]);
     }
   });
 });
 
 test('a started release resumes during a freeze, despite a crash at any write (P7)', async () => {
   for (let nth = 0; ; nth += 1) {
-    const bench = createHarness();
-    const asked = await runAwaitingApproval(bench, [
+    const harness = createHarness();
+    const asked = await runAwaitingApproval(harness, [
       { id: 'a', things: { x: '1' } },
       { id: 'b', things: { y: { from: 'a.url' } } },
     ]);
-    await writeDecision(bench, asked, 'approve');
-    await wake(bench, asked);
-    await bench.quiet();
-    expect((await bench.run(asked.id)).phase).toBe('waiting');
-    await startFreeze(bench);
-    bench.fates.plan(nth, 'before', isWrite);
-    await deployedTo(bench, asked, 'one').catch(() => undefined);
-    const met = bench.fates.met();
-    for (let times = 0; times < 4 && (await bench.run(asked.id)).phase !== 'done'; times += 1) {
-      await bench.sweep();
+    await writeDecision(harness, asked, 'approve');
+    await wake(harness, asked);
+    await harness.quiet();
+    expect((await harness.run(asked.id)).phase).toBe('waiting');
+    await startFreeze(harness);
+    harness.fates.plan(nth, 'before', isWrite);
+    await deployedTo(harness, asked, 'one').catch(() => undefined);
+    const met = harness.fates.met();
+    for (let times = 0; times < 4 && (await harness.run(asked.id)).phase !== 'done'; times += 1) {
+      await harness.sweep();
       // A resumed run ignores the duplicate event.
-      await deployedTo(bench, asked, 'one');
+      await deployedTo(harness, asked, 'one');
     }
-    expect([nth, met, (await bench.run(asked.id)).outcome]).toEqual([nth, met, 'complete']);
+    expect([nth, met, (await harness.run(asked.id)).outcome]).toEqual([nth, met, 'complete']);
     if (met === undefined) break;
   }
 });
 
 test('a request that expires during a freeze reports the freeze as the cause', async () => {
-  const bench = createHarness();
-  putPolicy(bench, JSON.stringify({ version: 1, environments: { production: { expires: '1h' } } }));
-  const asked = await runAwaitingApproval(bench, one);
-  await startFreeze(bench);
-  await writeDecision(bench, asked, 'approve');
-  await wake(bench, asked);
-  await bench.quiet();
-  bench.clock.advance(61 * 60_000);
-  await bench.sweep();
-  expect(await bench.run(asked.id)).toMatchObject({ outcome: 'expired', problem: { code: 'FROZEN' } });
-  const report = await bench.report(asked.id);
+  const harness = createHarness();
+  putPolicy(harness, JSON.stringify({ version: 1, environments: { production: { expires: '1h' } } }));
+  const asked = await runAwaitingApproval(harness, one);
+  await startFreeze(harness);
+  await writeDecision(harness, asked, 'approve');
+  await wake(harness, asked);
+  await harness.quiet();
+  harness.clock.advance(61 * 60_000);
+  await harness.sweep();
+  expect(await harness.run(asked.id)).toMatchObject({ outcome: 'expired', problem: { code: 'FROZEN' } });
+  const report = await harness.report(asked.id);
   expect(outcomeOf(report).title).toBe('Expired during a freeze, no changes made');
   expect(problemOfReport(report)).toMatchObject({
     code: 'EXPIRED',

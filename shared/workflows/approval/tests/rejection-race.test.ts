@@ -8,25 +8,25 @@ const isWrite = (name: string): boolean => name === 'table.write';
 
 /** Pauses the approval check before its nth write while another user rejects. Undefined if it has fewer writes. */
 async function rejectedAt(nth: number, policy?: object): Promise<{ outcome: string; written: number; honoured: boolean } | undefined> {
-  const bench = createHarness();
-  if (policy) bench.code.commit('tip', 'lockkeeper.yaml', JSON.stringify(policy));
-  if (policy) bench.code.tips.set('main', 'tip');
-  const run = await runAwaitingApproval(bench, changes);
-  await writeDecision(bench, run, 'approve');
-  await wake(bench, run);
-  const message = await deliverUntil(bench, (next) => comesFrom(next, 'guard'));
+  const harness = createHarness();
+  if (policy) harness.code.commit('tip', 'lockkeeper.yaml', JSON.stringify(policy));
+  if (policy) harness.code.tips.set('main', 'tip');
+  const run = await runAwaitingApproval(harness, changes);
+  await writeDecision(harness, run, 'approve');
+  await wake(harness, run);
+  const message = await deliverUntil(harness, (next) => comesFrom(next, 'guard'));
   if (!message) throw new Error('no guard');
-  bench.fates.plan(nth, 'frozen', isWrite);
-  const still = bench.fates.frozen().then(() => true);
-  const guarding = bench.deliver(bench.queues.takeAt(bench.queues.waiting().indexOf(message)) ?? message).then(() => false);
+  harness.fates.plan(nth, 'frozen', isWrite);
+  const still = harness.fates.frozen().then(() => true);
+  const guarding = harness.deliver(harness.queues.takeAt(harness.queues.waiting().indexOf(message)) ?? message).then(() => false);
   if (!(await Promise.race([still, guarding]))) return undefined;
-  const honoured = (await bench.run(run.id)).honoured !== undefined;
-  await writeDecision(bench, run, 'reject', { name: 'lee', through: 'machine' });
-  await wake(bench, run);
-  bench.fates.thaw();
+  const honoured = (await harness.run(run.id)).honoured !== undefined;
+  await writeDecision(harness, run, 'reject', { name: 'lee', through: 'machine' });
+  await wake(harness, run);
+  harness.fates.thaw();
   await guarding;
-  await bench.quiet();
-  return { outcome: String((await bench.run(run.id)).outcome), written: bench.provider.names().length, honoured };
+  await harness.quiet();
+  return { outcome: String((await harness.run(run.id)).outcome), written: harness.provider.names().length, honoured };
 }
 
 test.each([

@@ -71,7 +71,14 @@ const followed = (name: string, count: number, send: Sender, recorded: readonly 
     const what = await accepted(simulator, random, send);
     await simulator.runUntilIdle();
     const [outcome, silent] = outcomeOf(simulator, said, before, recorded);
-    const sinks = [harness.logged.slice(said), [...harness.code.checks], [...harness.code.comments], harness.slack.state, harness.queues.sent, harness.memory.items()];
+    const sinks = [
+      harness.logged.slice(said),
+      [...harness.code.checks],
+      [...harness.code.comments],
+      harness.slack.state,
+      harness.queues.sent,
+      harness.memory.items(),
+    ];
     const leaked = canaryIn(sinks, webhookSecret);
     const wrong = [...simulator.violations(), ...(leaked ? [leaked] : []), ...(silent ? [silent] : []), ...(await lost(simulator))][0];
     return { answer: `${what}: ${outcome}`, ...(wrong ? { wrong } : {}) };

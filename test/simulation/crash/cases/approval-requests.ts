@@ -22,16 +22,18 @@ export const approvalRequestCases: readonly Case[] = [
     async play(simulator) {
       await released(simulator);
       await simulator.runUntilIdle();
-      simulator.bench.provider.remove('b');
+      simulator.harness.provider.remove('b');
       await simulator.click({ user: 'U0000ROBIN', button: 'Approve' });
       await (await runUntilCall(simulator, 'table.write "sk":"STALE#')).run();
       const worker = await runUntilCall(simulator, 'table.write "state":"closed"');
       const run = newest(simulator);
       if (run)
-        await cancelRun({ ...simulator.bench.world(), table: simulator.bench.memory.table, queues: simulator.bench.queues.queues }, run, { name: 'olga' });
+        await cancelRun({ ...simulator.harness.world(), table: simulator.harness.memory.table, queues: simulator.harness.queues.queues }, run, {
+          name: 'olga',
+        });
       await worker.run();
       await simulator.runUntilIdle();
-      if (runsOf(simulator.bench).some(({ phase }) => phase === 'awaiting')) throw new Error('I12: a cancelled run requested approval again');
+      if (runsOf(simulator.harness).some(({ phase }) => phase === 'awaiting')) throw new Error('I12: a cancelled run requested approval again');
     },
   },
   {
@@ -40,18 +42,18 @@ export const approvalRequestCases: readonly Case[] = [
     source: 'm4-approval 4-g, combined gated GM ledger read last, combined gated GM guard does not compare the state digest',
     guards: ['I12'],
     async play(simulator) {
-      const { bench } = simulator;
+      const { harness } = simulator;
       await released(simulator);
       const worker = await runUntilCall(simulator, 'objects.get /state-');
       // Simulate another run recording its change to b.
-      const found = bench.memory.items().find(({ sk, pk }) => sk === 'LEDGER#b' && pk.includes('production'));
-      if (found) await bench.memory.table.write({ pk: found.pk, sk: found.sk }, { set: { version: 'of another run' } }, { is: 'always' });
+      const found = harness.memory.items().find(({ sk, pk }) => sk === 'LEDGER#b' && pk.includes('production'));
+      if (found) await harness.memory.table.write({ pk: found.pk, sk: found.sk }, { set: { version: 'of another run' } }, { is: 'always' });
       await worker.run();
       await simulator.runUntilIdle();
       await simulator.click({ user: 'U0000ROBIN', button: 'Approve' });
       await simulator.runUntilIdle();
       const run = newest(simulator);
-      const asked = bench.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
+      const asked = harness.memory.items().filter((item) => item.sk.startsWith('QUESTION#') && item['run'] === run?.id).length;
       if (asked < 2) throw new Error('I12: a stale plan was applied without a new approval');
       await approveAll(simulator);
     },

@@ -25,12 +25,12 @@ const swaps = ({ port, method, about }: Call): boolean => port === 'table' && me
 
 /** Creates `x` on the branch, opens its pull request, and pauses the transfer at the first matching call. */
 async function startTransfer(simulator: Simulator, fits: (call: Call) => boolean): Promise<Worker> {
-  const { bench } = simulator;
-  bench.code.commit(commitOf('zero'), planPath, planOf(lines));
-  await bench.command(branch);
+  const { harness } = simulator;
+  harness.code.commit(commitOf('zero'), planPath, planOf(lines));
+  await harness.command(branch);
   await simulator.runUntilIdle();
-  bench.clock.advance(1000);
-  bench.pull(7, 'one', lines);
+  harness.clock.advance(1000);
+  harness.pull(7, 'one', lines);
   await simulator.hook(pullHook('opened', 7, 'one'));
   return runUntilCall(simulator, fits);
 }
@@ -40,13 +40,13 @@ async function crashAt(simulator: Simulator, fits: (call: Call) => boolean): Pro
   const worker = await startTransfer(simulator, fits);
   await worker.step();
   crashWithoutRedelivery(simulator, worker);
-  simulator.bench.clock.advance(pastLease);
+  simulator.harness.clock.advance(pastLease);
 }
 
 /** Destroys the branch scope from the CLI. */
-const destroyBranch = (simulator: Simulator): Promise<string> => simulator.bench.command({ ...branch, intent: 'destroy', options: { busy: 'wait' } });
+const destroyBranch = (simulator: Simulator): Promise<string> => simulator.harness.command({ ...branch, intent: 'destroy', options: { busy: 'wait' } });
 
-const ownerOf = ({ bench }: Simulator): string => String(bench.memory.items().find(({ sk }) => sk === 'CLAIM')?.['scope']).replace(/.*#/, '') || 'nobody';
+const ownerOf = ({ harness }: Simulator): string => String(harness.memory.items().find(({ sk }) => sk === 'CLAIM')?.['scope']).replace(/.*#/, '') || 'nobody';
 
 export const transferCases: readonly Case[] = [
   {
@@ -60,7 +60,7 @@ export const transferCases: readonly Case[] = [
       await deliverDue(simulator);
       await close(simulator);
       await simulator.runUntilIdle();
-      if (thingsAt(simulator.bench).length > 0) throw new Error(`I8: both scopes are destroyed, and ${thingsAt(simulator.bench).join()} is there`);
+      if (thingsAt(simulator.harness).length > 0) throw new Error(`I8: both scopes are destroyed, and ${thingsAt(simulator.harness).join()} is there`);
     },
   },
   {
@@ -72,7 +72,7 @@ export const transferCases: readonly Case[] = [
       await crashAt(simulator, copies);
       await close(simulator);
       await deliverDue(simulator);
-      if (ownerOf(simulator) === 'branch-feat-7' && thingsAt(simulator.bench).length === 0)
+      if (ownerOf(simulator) === 'branch-feat-7' && thingsAt(simulator.harness).length === 0)
         throw new Error('I5: the pull request destroy deleted x, which the branch still owns');
       await simulator.runUntilIdle();
     },
@@ -85,7 +85,7 @@ export const transferCases: readonly Case[] = [
     async play(simulator) {
       const late = await startTransfer(simulator, copies);
       const run = runOf(late);
-      simulator.bench.clock.advance(pastLease);
+      simulator.harness.clock.advance(pastLease);
       await destroyBranch(simulator);
       const others = await deliverUntil(simulator, (mail) => line('a')(mail) && 'run' in mail.message && mail.message.run !== run);
       await others.until(deletes);

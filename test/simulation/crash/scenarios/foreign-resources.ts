@@ -7,8 +7,8 @@ import { applied } from './releases.ts';
 
 const theirs = 'theirs';
 
-const checkUntouched = ({ bench }: Simulator): string[] => {
-  const value = bench.provider.find(theirs)?.value;
+const checkUntouched = ({ harness }: Simulator): string[] => {
+  const value = harness.provider.find(theirs)?.value;
   return value === 'by hand' ? [] : [`I5: what somebody made by hand is ${value}`];
 };
 
@@ -19,26 +19,26 @@ export const plan: CrashScenario = {
   about: 'A CLI plan next to a manually created resource writes nothing.',
   overtake: (simulator) => togglePullRequest(simulator, changed),
   async before(simulator) {
-    simulator.bench.provider.edit(theirs, 'by hand');
+    simulator.harness.provider.edit(theirs, 'by hand');
     await applied([
       { id: 'a', things: { a: '1' } },
       { id: 'b', things: { b: { from: 'a.value' } } },
     ])(simulator);
   },
   async play(simulator) {
-    const { bench } = simulator;
-    bench.pull(7, 'two', [
+    const { harness } = simulator;
+    harness.pull(7, 'two', [
       { id: 'a', things: { a: '2', more: '1' } },
       { id: 'b', things: { b: { from: 'a.value' } } },
     ]);
-    bench.clock.advance(1);
-    await bench.command({ intent: 'plan', commit: 'two', scope: 'pr-7', branch: 'feat-7', options: { busy: 'wait' } });
+    harness.clock.advance(1);
+    await harness.command({ intent: 'plan', commit: 'two', scope: 'pr-7', branch: 'feat-7', options: { busy: 'wait' } });
     await simulator.runUntilIdle();
   },
   after(simulator, { overtaken }) {
-    const { bench } = simulator;
-    const planned = runsOf(bench).find(({ intent }) => intent === 'plan');
-    const things = bench.provider.names().join();
+    const { harness } = simulator;
+    const planned = runsOf(harness).find(({ intent }) => intent === 'plan');
+    const things = harness.provider.names().join();
     // The overtaking run closed the pull request.
     return [
       ...(things === `${overtaken ? '' : 'a=1,b=1,'}${theirs}=by hand` ? [] : [`I4: after a plan there is ${things}`]),
@@ -53,11 +53,11 @@ export const taken: CrashScenario = {
   name: 'taken',
   about: 'A line that would overwrite a manually created resource is refused.',
   overtake: (simulator) => togglePullRequest(simulator, { pull: 7, commit: 'one' }),
-  async before({ bench }) {
-    bench.provider.edit(theirs, 'by hand');
+  async before({ harness }) {
+    harness.provider.edit(theirs, 'by hand');
   },
   async play(simulator) {
-    simulator.bench.pull(7, 'one', [
+    simulator.harness.pull(7, 'one', [
       { id: 'a', things: { a: '1' } },
       { id: 'b', things: { [theirs]: '2' }, depends_on: ['a'] },
     ]);
@@ -65,11 +65,11 @@ export const taken: CrashScenario = {
     await simulator.runUntilIdle();
   },
   after(simulator, { overtaken }) {
-    const { bench } = simulator;
+    const { harness } = simulator;
     if (overtaken) return checkUntouched(simulator);
-    const outcome = runsOf(bench).at(-1)?.outcome;
+    const outcome = runsOf(harness).at(-1)?.outcome;
     // Remove the conflict from the plan.
-    bench.pull(7, 'one', [{ id: 'a', things: { a: '1' } }]);
+    harness.pull(7, 'one', [{ id: 'a', things: { a: '1' } }]);
     return [...checkUntouched(simulator), ...(outcome === 'failed' ? [] : [`I5: a line that wants what is somebody else's ends its run ${outcome}`])];
   },
   where: { pull: 7, commit: 'one', things: ['a', theirs] },

@@ -21,17 +21,17 @@ export const ownershipTransfer: CrashScenario = {
   // A claim's write condition cannot check the two leases, so only the deadline protects it.
   guardedByTime: ({ port, about }) => port === 'table' && about.includes('"sk":"CLAIM"'),
   async before(simulator) {
-    const { bench } = simulator;
-    bench.code.commit(commitOf('zero'), planPath, planOf(lines));
-    await bench.command({ commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7' });
+    const { harness } = simulator;
+    harness.code.commit(commitOf('zero'), planPath, planOf(lines));
+    await harness.command({ commit: 'zero', branch: 'feat-7', scope: 'branch-feat-7' });
     await simulator.runUntilIdle();
-    bench.clock.advance(1000);
+    harness.clock.advance(1000);
   },
   async play(simulator) {
     const unowned: string[] = [];
     strays.set(simulator, unowned);
-    const unwatch = watchOwners(simulator.bench, where.things, (sentence) => void unowned.push(sentence));
-    simulator.bench.pull(7, 'one', lines);
+    const unwatch = watchOwners(simulator.harness, where.things, (sentence) => void unowned.push(sentence));
+    simulator.harness.pull(7, 'one', lines);
     await simulator.hook(pullHook('opened', 7, 'one'));
     await simulator.runUntilIdle();
     unwatch();

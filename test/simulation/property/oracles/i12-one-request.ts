@@ -6,14 +6,14 @@ import { setTo, type Write } from './table-writes.ts';
  * I12: a run has exactly one open approval request while waiting and none once done. Each extra request has a stale record, which is completed
  * unless replanning failed or the run was ended.
  */
-export function invalidApprovalRequests({ bench }: Observations): string[] {
-  const items = bench.memory.items(({ sk }) => sk.startsWith('QUESTION#') || sk.startsWith('STALE#'));
+export function invalidApprovalRequests({ harness }: Observations): string[] {
+  const items = harness.memory.items(({ sk }) => sk.startsWith('QUESTION#') || sk.startsWith('STALE#'));
   const questions = items.filter((item) => item.sk.startsWith('QUESTION#'));
-  return runsOf(bench).flatMap((run) => {
+  return runsOf(harness).flatMap((run) => {
     const own = questions.filter((item) => item['run'] === run.id);
     const open = own.filter((item) => item['state'] === 'open');
     const stopped = items.filter((item) => item.pk === `RUN#${run.id}` && item.sk.startsWith('STALE#'));
-    const late = stopped.length > 0 ? writtenWhenDone(bench.memory.writes, run.id) : new Set();
+    const late = stopped.length > 0 ? writtenWhenDone(harness.memory.writes, run.id) : new Set();
     const stops = stopped.filter(({ sk }) => !late.has(sk)) as unknown as PlanStale[];
     const numbers = own.map((item) => item['q'] as number);
     const wrong = [];

@@ -8,7 +8,7 @@ import type { Observations } from '../state.ts';
  * recorded and expected fingerprints.
  */
 export function editsOverwritten(stage: Observations): string[] {
-  const { fingerprint: key } = stage.bench.world().keys;
+  const { fingerprint: key } = stage.harness.world().keys;
   const known = (one: Sent): boolean => {
     const { entry, from } = one;
     // An unrecorded create or our own last write is not an outside change.

@@ -2,15 +2,15 @@ import type { Observations } from '../state.ts';
 import { runsOf } from '../state.ts';
 
 /** The state that a redelivery or second apply must not change: resources, ledger, claims, receipts and outcomes. */
-export function stateSnapshot({ bench, sent }: Observations): Record<string, unknown> {
-  const items = bench.memory.items(({ sk }) => sk.startsWith('LEDGER#') || sk === 'CLAIM');
-  const latest = bench.bucket.keys().filter((key) => key.endsWith('/latest.json'));
+export function stateSnapshot({ harness, sent }: Observations): Record<string, unknown> {
+  const items = harness.memory.items(({ sk }) => sk.startsWith('LEDGER#') || sk === 'CLAIM');
+  const latest = harness.bucket.keys().filter((key) => key.endsWith('/latest.json'));
   return {
-    provider: bench.provider.things(),
+    provider: harness.provider.things(),
     sent: sent.length,
     managed: items.map(({ pk, sk, entries, scope, line }) => ({ pk, sk, entries, scope, line })),
-    receipts: latest.map((key) => [key, bench.bucket.bodies(key).length]),
-    runs: runsOf(bench).map(({ id, phase, outcome, round }) => ({ id, phase, outcome, round })),
+    receipts: latest.map((key) => [key, harness.bucket.bodies(key).length]),
+    runs: runsOf(harness).map(({ id, phase, outcome, round }) => ({ id, phase, outcome, round })),
   };
 }
 

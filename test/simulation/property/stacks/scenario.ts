@@ -52,7 +52,7 @@ export async function runStackScenario(seed: number): Promise<StackScenarioResul
 /** Advances the tool, which sometimes crashes after its writes and loses its result. */
 function playTool(state: ScenarioState): void {
   const { self, random, said } = state;
-  const { runner } = self.bench;
+  const { runner } = self.harness;
   const { tool } = runner;
   runner.forgets = true;
   runner.lingers = random.chance(0.5);
@@ -65,38 +65,38 @@ function playTool(state: ScenarioState): void {
   };
 }
 
-async function push({ self: { bench }, said, runs, random }: ScenarioState, action: 'opened' | 'synchronize'): Promise<void> {
+async function push({ self: { harness }, said, runs, random }: ScenarioState, action: 'opened' | 'synchronize'): Promise<void> {
   const commit = `commit ${runs.length + 1}`;
-  bench.pull(7, commit, planOf(String(random.below(3))));
-  runs.push(await bench.event(action, 7, commit));
+  harness.pull(7, commit, planOf(String(random.below(3))));
+  runs.push(await harness.event(action, 7, commit));
   said.push(`${commit} is pushed`);
 }
 
 async function move(state: ScenarioState): Promise<void> {
   const { self, random, said } = state;
-  const { bench } = self;
+  const { harness } = self;
   const which = random.below(100);
   if (which < 62) return deliver(state);
   undisturbed(state);
   if (which < 70) {
     const fate = random.one<PortFault>(['before', 'after', 'lost', 'unsent', 'frozen', 'frozen']);
     const at = random.below(14);
-    bench.fates.plan(at, fate, (name) => !name.startsWith('provider'));
+    harness.fates.plan(at, fate, (name) => !name.startsWith('provider'));
     said.push(`call ${at} from now: ${fate}`);
   } else if (which < 76) await resumeStalled(state);
   else if (which < 83) {
-    bench.clock.advance(random.one([1000, 5000, 20_000, 60_000]));
+    harness.clock.advance(random.one([1000, 5000, 20_000, 60_000]));
     said.push('time passes');
   } else if (which < 87) {
-    await bench.sweepOnce();
+    await harness.sweepOnce();
     said.push('the schedule looks');
   } else if (which < 90 && state.commits < 3) {
     state.commits += 1;
     await push(state, 'synchronize');
   } else if (which < 92 && state.cancels < 1) {
     state.cancels += 1;
-    const run = await bench.run(random.one(state.runs)).catch(() => undefined);
-    if (run && run.phase !== 'done') await cancelRun(bench.world(), run, { name: 'olga' }).catch(() => undefined);
+    const run = await harness.run(random.one(state.runs)).catch(() => undefined);
+    if (run && run.phase !== 'done') await cancelRun(harness.world(), run, { name: 'olga' }).catch(() => undefined);
     said.push('olga cancels');
   } else if (which < 94) {
     self.lock = self.lock ? undefined : { who: 'somebody', since: '2026-01-01T00:00:00Z' };
@@ -105,8 +105,8 @@ async function move(state: ScenarioState): Promise<void> {
     self.breaksAfter = self.breaksAfter === undefined ? 1 : undefined;
     said.push(`applies ${self.breaksAfter ? 'break off' : 'go through'}`);
   } else if (which < 98) {
-    bench.runner.deaf = !bench.runner.deaf;
-    said.push(bench.runner.deaf ? 'no tool hears that it is to end' : 'tools hear that they are to end');
+    harness.runner.deaf = !harness.runner.deaf;
+    said.push(harness.runner.deaf ? 'no tool hears that it is to end' : 'tools hear that they are to end');
   } else if (self.state().recorded.has('thing.b')) {
     self.state().live.set('thing.b', 'edited');
     said.push('an edit outside');
@@ -114,36 +114,36 @@ async function move(state: ScenarioState): Promise<void> {
 }
 
 /** Cancels the pending fault, which is meant for queue handlers only. */
-const undisturbed = ({ self: { bench } }: ScenarioState): void => bench.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
+const undisturbed = ({ self: { harness } }: ScenarioState): void => harness.fates.plan(Number.MAX_SAFE_INTEGER, 'before');
 
-async function deliver({ self: { bench }, random, said, still }: ScenarioState): Promise<void> {
-  const next = bench.queues.nextAt();
+async function deliver({ self: { harness }, random, said, still }: ScenarioState): Promise<void> {
+  const next = harness.queues.nextAt();
   if (next === undefined) return;
-  if (next > bench.clock.now()) bench.clock.set(next);
-  const ready = bench.queues.waiting().filter((one) => one.at <= bench.clock.now()).length;
-  const message = bench.queues.takeAt(random.below(ready));
+  if (next > harness.clock.now()) harness.clock.set(next);
+  const ready = harness.queues.waiting().filter((one) => one.at <= harness.clock.now()).length;
+  const message = harness.queues.takeAt(random.below(ready));
   if (!message) return;
-  if (random.chance(0.05)) bench.queues.deliver(message, random.below(30));
-  const frozen = bench.fates.frozen().then(() => true);
-  const delivery = bench.deliver(message);
+  if (random.chance(0.05)) harness.queues.deliver(message, random.below(30));
+  const frozen = harness.fates.frozen().then(() => true);
+  const delivery = harness.deliver(message);
   const text = message.queue === 'lines' ? `${message.message.line} ${message.message.phase} ${message.message.round}` : 'a control step';
   if (await Promise.race([frozen, delivery.then(() => false)])) {
     still.push(delivery);
-    said.push(`${text} stalls: ${bench.fates.met()?.slice(0, 100)}`);
-  } else said.push(`${text}${bench.fates.met() ? ` (${bench.fates.met()?.slice(0, 100)})` : ''}`);
+    said.push(`${text} stalls: ${harness.fates.met()?.slice(0, 100)}`);
+  } else said.push(`${text}${harness.fates.met() ? ` (${harness.fates.met()?.slice(0, 100)})` : ''}`);
 }
 
-async function resumeStalled({ self: { bench }, said, still }: ScenarioState): Promise<void> {
+async function resumeStalled({ self: { harness }, said, still }: ScenarioState): Promise<void> {
   if (still.length === 0) return;
-  bench.fates.thaw();
+  harness.fates.thaw();
   await Promise.all(still.splice(0));
   said.push('whoever stalled goes on');
 }
 
-async function checkInvariants({ self: { bench }, broken }: ScenarioState): Promise<void> {
-  const writing = bench.runner.processes().filter(({ at, purpose }) => at === 'working' && purpose === 'apply');
+async function checkInvariants({ self: { harness }, broken }: ScenarioState): Promise<void> {
+  const writing = harness.runner.processes().filter(({ at, purpose }) => at === 'working' && purpose === 'apply');
   if (writing.length > 1) broken.push(`P9: ${writing.map(({ job }) => job)} are running at once`);
-  const lease = await readLease({ ...bench.world(), table: bench.memory.table }, scope);
+  const lease = await readLease({ ...harness.world(), table: harness.memory.table }, scope);
   if (!lease || lease.released || lease.sealedAt !== lease.fence) return;
   const late = writing.filter(({ token }) => !token.startsWith(`${lease.holder}-`));
   if (late.length > 0) broken.push(`I9: ${late.map(({ job }) => job)} is running under the sealed lease of another run`);
@@ -151,26 +151,26 @@ async function checkInvariants({ self: { bench }, broken }: ScenarioState): Prom
 
 async function end(state: ScenarioState): Promise<void> {
   const { self, broken, runs } = state;
-  const { bench } = self;
+  const { harness } = self;
   state.over = true;
   Object.assign(self, { lock: undefined, breaksAfter: undefined });
-  bench.runner.deaf = false;
+  harness.runner.deaf = false;
   undisturbed(state);
   await resumeStalled(state);
   await runUntilIdle(state);
   for (const run of runs) {
-    const found = await bench.run(run).catch(() => undefined);
+    const found = await harness.run(run).catch(() => undefined);
     if (found && found.phase !== 'done') broken.push(`I11: a run is stuck in ${found.phase}`);
   }
-  bench.clock.advance(60_000);
-  const { id, outcome } = await bench.release(7, 'the last commit', planOf('9'));
+  harness.clock.advance(60_000);
+  const { id, outcome } = await harness.release(7, 'the last commit', planOf('9'));
   await runUntilIdle(state);
-  const last = await bench.run(id);
-  const report = last.report ? await bench.report(id) : undefined;
+  const last = await harness.run(id);
+  const report = last.report ? await harness.report(id) : undefined;
   if (last.outcome !== 'complete') broken.push(`the last commit ends ${outcome}: ${JSON.stringify(report?.lines ?? last.problem)}`);
   const live = [...self.state().live].map(([name, value]) => `${name}=${value}`).sort();
   if (String(live) !== 'thing.a=9,thing.b=2') broken.push(`the stack holds ${live}`);
-  const ledger = await readLedgerLine(bench.memory.table, scope, 'net');
+  const ledger = await readLedgerLine(harness.memory.table, scope, 'net');
   if (ledger?.external?.ended === undefined) broken.push('P9: a record is open when idle');
   if (ledger?.left) broken.push(`P9: nobody has told what became of ${ledger.left.token}`);
   if (ledger?.entries[0]?.stack?.state?.serial !== self.state().serial) broken.push('the ledger does not know the state that the last apply left');
@@ -182,15 +182,15 @@ async function end(state: ScenarioState): Promise<void> {
  * must be reported.
  */
 async function close({ self, broken, said }: ScenarioState): Promise<void> {
-  const { id, outcome } = await self.bench.close(7, 'the last commit');
+  const { id, outcome } = await self.harness.close(7, 'the last commit');
   if (outcome !== 'complete') broken.push(`the removal ends ${outcome}`);
   if (self.state().live.size === 0) return;
-  const { kept = [] } = await self.bench.report(id);
+  const { kept = [] } = await self.harness.report(id);
   if (kept.length === 0) broken.push('I8: something of the stack is left, and nobody is told');
   if (!said.some((text) => text.endsWith('is gone with its answer'))) broken.push('I8: something of the stack is left, and every answer was heard');
 }
 
-async function runUntilIdle({ self: { bench } }: ScenarioState): Promise<void> {
-  await bench.quiet();
-  for (let times = 0; times < 6; times += 1) await bench.sweep();
+async function runUntilIdle({ self: { harness } }: ScenarioState): Promise<void> {
+  await harness.quiet();
+  for (let times = 0; times < 6; times += 1) await harness.sweep();
 }
