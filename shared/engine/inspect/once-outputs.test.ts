@@ -145,7 +145,7 @@ describe('a line that is recreated', () => {
 
   it.each<[string, readonly object[], (b: Harness) => void, readonly string[]]>([
     ['is not in the plan', [producer], () => undefined, ['q']],
-    ['finds what nobody here has made', [producer, { id: 'n', things: { w: '1' } }], (b) => void b.provider.edit('w', '1'), ['n']],
+    ['finds an unmanaged resource', [producer, { id: 'n', things: { w: '1' } }], (b) => void b.provider.edit('w', '1'), ['n']],
   ])('is refused when it %s (USAGE)', async (_why, lines, happens, recreate) => {
     await release('one', [producer]);
     happens(harness);

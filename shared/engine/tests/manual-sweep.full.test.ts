@@ -26,7 +26,7 @@ async function confirm(harness: Harness): Promise<void> {
 }
 
 sweepFaults(
-  'wherever one fault falls, nobody’s word is lost and nothing waits for ever (R1.55, R1.71, P5)',
+  'no single fault loses a confirmation or leaves a run waiting forever (R1.55, R1.71, P5)',
   {
     'a step is confirmed, then undone': [
       async (harness) => {

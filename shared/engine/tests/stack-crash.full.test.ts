@@ -20,7 +20,7 @@ function watched(): StackHarness & { readonly broken: string[] } {
   self.harness.runner.forgets = true;
   self.harness.runner.tool = (work, at) => {
     const writing = self.harness.runner.processes().filter((one) => one.at === 'working' && one.purpose === 'apply');
-    if (writing.length > 1) broken.push(`${writing.map(({ job }) => job)} are at work at once`);
+    if (writing.length > 1) broken.push(`${writing.map(({ job }) => job)} are running concurrently`);
     return at.step < 2 ? 'works' : tool(work, at);
   };
   return Object.assign(self, { broken });

@@ -42,7 +42,7 @@ test('a second step keeps the key, so outputs stay readable', async () => {
 test.each([
   ['after the run is over', 'done', []],
   ['while it waits for an event', 'waiting', []],
-  ['while its lines are at work', 'applying', ['SEALED']],
+  ['while its lines are running', 'applying', ['SEALED']],
 ])('a stalled step that stores secrets %s leaves none behind (P1, I1)', async (_when, phase, left) => {
   const stale = { ...run, step: { attempt: 1, until: harness.clock.now() - 1 } };
   await harness.memory.table.write({ pk: `RUN#${run.id}`, sk: 'META' }, { set: { phase } }, { is: 'always' });

@@ -82,7 +82,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
 
   test('defers the transfer to the next run if the branch scope is busy (P4)', async () => {
     const harness = await withBranch();
-    await grantLease(harness.world(), old, 'a run at work on the branch');
+    await grantLease(harness.world(), old, 'an active run on the branch');
     expect((await harness.release(7, 'one', lines)).outcome).toBe('complete');
     expect([await held(harness, old), await held(harness, scopeOf(7))]).toEqual([['a x lockkeeper', 'a y lockkeeper', 'b z lockkeeper'], []]);
     harness.clock.advance(60_000);
@@ -92,7 +92,7 @@ describe('a pull request whose head branch had a scope of its own (R1.30)', () =
 
   test('cannot change or destroy the resources of a busy branch scope (I5)', async () => {
     const harness = await withBranch();
-    await grantLease(harness.world({ leaseTtl: 3_600_000 }), old, 'a run at work on the branch');
+    await grantLease(harness.world({ leaseTtl: 3_600_000 }), old, 'an active run on the branch');
     const run = await harness.release(7, 'one', [{ id: 'a', things: { x: '2' } }]);
     expect((await harness.report(run.id)).lines[0]?.problem?.code).toBe('OWNED_BY_OTHER_SCOPE');
     await harness.close(7, 'one');

@@ -105,7 +105,7 @@ test.each(['done', 'never'] as const)('a decision is written once despite a lost
 test.each([
   ['digest', { ...question, digest: 'e'.repeat(64) }],
   ['run', { ...question, run: 'other' }],
-  ['number of the question', { ...question, q: 2 }],
+  ['request number', { ...question, q: 2 }],
 ])('a decision does not apply to another %s [MUT-14]', async (_, other) => {
   const { memory, writer } = opened();
   await recordDecision(writer, question, by('kim', 'approve'));

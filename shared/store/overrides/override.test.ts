@@ -154,11 +154,11 @@ describe('permission to override', () => {
   const through = (name: string) => ({ name, through: 'github' }) as const;
 
   test.each([
-    ['whoever sits at a machine of their own', kim, ['production'], 'embedded'],
-    ['whoever may push, where nothing is protected', through('bob'), ['preview'], 'deployed'],
+    ['a local user, on the local emulator', kim, ['production'], 'embedded'],
+    ['a user with write access, in an unprotected environment', through('bob'), ['preview'], 'deployed'],
     ['an approver, where policy names them', through('ada'), ['production'], 'deployed'],
     ['an approver by their principal', { name: 'ada', through: 'aws', principal }, ['production'], 'deployed'],
-    ['a maintainer, where policy names nobody', through('cyd'), ['live'], 'deployed'],
+    ['a maintainer, if the policy lists no approvers', through('cyd'), ['live'], 'deployed'],
   ] as const)('%s', async (_, by, environments, stack) => {
     await expect(judged(by, environments, stack)).resolves.toBeUndefined();
   });
@@ -167,10 +167,10 @@ describe('permission to override', () => {
     ['NOT_AN_APPROVER', 'who may not push', through('eve'), ['preview']],
     ['NOT_AN_APPROVER', 'who may push, where an approver decides', through('bob'), ['preview', 'production']],
     ['NOT_AN_APPROVER', 'who approves in one of two protected environments', through('ada'), ['production', 'live']],
-    ['APPROVER_NOT_A_PERSON', 'who sits at some machine, on a deployed stack', kim, ['preview']],
+    ['APPROVER_NOT_A_PERSON', 'with only a local identity, on an installation', kim, ['preview']],
     ['APPROVER_NOT_A_PERSON', 'whose account is an app’s, whatever it may do', through('robot'), ['preview']],
     ['APPROVER_NOT_A_PERSON', 'whose account is an app’s, where policy names it', through('robot'), ['production']],
-    ['NOT_AN_APPROVER', 'whom the host does not know', through('zoe'), ['preview']],
+    ['NOT_AN_APPROVER', 'unknown to GitHub', through('zoe'), ['preview']],
     ['APPROVER_NOT_A_PERSON', 'with somebody else’s principal', { name: 'bob', through: 'aws', principal }, ['preview']],
   ] as const)('%s for a user %s [SEC-29]', async (code, _, by, environments) => {
     await expect(judged(by, environments)).rejects.toMatchObject({ code });

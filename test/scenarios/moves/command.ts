@@ -1,4 +1,4 @@
-/** What somebody types, parsed by the product's own parser and carried out as `--stack` does, or as on a person's machine. */
+/** Runs a scenario's CLI commands through the real parser, either locally or as with `--stack`. */
 
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -69,19 +69,19 @@ import { consoleOf, driftIngest, driftRead } from './drift-read.ts';
 const stack = 'lockkeeper';
 const repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
 const aborted = AbortSignal.abort();
-/** The flags that whatever is printed to be typed gets: those of the stack, or none on a machine. */
-const typedOn = ({ scenario }: ScenarioFixture): HintFlags => ({
+/** Flags added to suggested commands. Local runs have none. */
+const hintFlagsOf = ({ scenario }: ScenarioFixture): HintFlags => ({
   sim: false,
   local: false,
   stateDir: '.lockkeeper',
   ...(scenario.host === 'machine' ? {} : { stack }),
 });
-/** Nobody waits: everything has come to rest before anybody looks. */
+/** Never waits, because the queues are drained before a result is read. */
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: aborted };
 
 export const command = {
   /**
-   * A command line without the program's name. `$digest` is the first twelve digits of the newest question's digest, `$digest1` of the first one's, `$run` the newest
+   * A command line without the program's name. `$digest` is the first twelve digits of the newest requested digest, `$digest1` of the first one's, `$run` the newest
    * run, `$commit1` the first commit that a step made. `--branch`, `--sha`, `--pr` and `--env` not given are those of the pull request at hand, and `preview`.
    */
   command: move(z.string(), async (fixture, line, step) => {
@@ -94,7 +94,7 @@ export const command = {
     } catch (error) {
       const problem = problemOf(error);
       if (problem.code === 'INTERNAL') throw error;
-      await drainQueues(fixture, step); // what it had queued before it stopped is delivered all the same
+      await drainQueues(fixture, step); // Deliver any messages that the command queued before it failed.
       fixture.printed.push(`${problem.code} ${problem.message} ${problem.hint ?? ''}`);
       return { problem, exit: codes[problem.code].exit || 1 } satisfies Outcome;
     }
@@ -122,36 +122,36 @@ const stackOf = ({ house }: ScenarioFixture, step: Step): Installation => stackA
 
 async function perform(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const { command: name } = invocation;
-  if (name === 'validate') return validated(fixture, invocation);
-  if (name === 'init') return begun(fixture, invocation, step);
-  if (name === 'absorb') return absorbed(fixture, invocation, step);
+  if (name === 'validate') return runValidate(fixture, invocation);
+  if (name === 'init') return runInit(fixture, invocation, step);
+  if (name === 'absorb') return runAbsorb(fixture, invocation, step);
   if (name === 'plan' || name === 'apply' || name === 'destroy' || name === 'prune' || name === 'recover')
     return start(fixture, { ...invocation, command: name }, step);
   if (name === 'adopt' || name === 'accept' || name === 'reconcile' || name === 'recreate')
     return start(fixture, { ...invocation, command: 'apply' }, step, buildLineCommand(invocation, name));
-  if (name === 'approve' || name === 'reject') return answer(fixture, { ...invocation, command: name }, step);
-  if (name === 'withdraw') return withdrawn(fixture, invocation, step);
-  if (name === 'cancel' || name === 'undo') return aboutRun(fixture, { ...invocation, command: name }, step);
-  if (name === 'retry') return again(fixture, invocation, step);
-  if (name === 'confirm') return confirmed(fixture, invocation, step);
-  if (name === 'freeze' || name === 'unfreeze') return frozen(fixture, { ...invocation, command: name }, step);
+  if (name === 'approve' || name === 'reject') return runDecision(fixture, { ...invocation, command: name }, step);
+  if (name === 'withdraw') return runWithdraw(fixture, invocation, step);
+  if (name === 'cancel' || name === 'undo') return runCancelOrUndo(fixture, { ...invocation, command: name }, step);
+  if (name === 'retry') return runRetry(fixture, invocation, step);
+  if (name === 'confirm') return runConfirm(fixture, invocation, step);
+  if (name === 'freeze' || name === 'unfreeze') return runFreeze(fixture, { ...invocation, command: name }, step);
   if (invocation.ingest !== undefined) return driftIngest(fixture, invocation);
-  if (name === 'drift') return driftRead(fixture, invocation, whereabouts(fixture, invocation), await personOf(fixture, step, false), step);
+  if (name === 'drift') return driftRead(fixture, invocation, resolveTarget(fixture, invocation), await personOf(fixture, step, false), step);
   if (name === 'runs') return runs(viewOf(fixture, invocation));
   if (name === 'log') return log(viewOf(fixture, invocation));
   if (name === 'words' || name === 'tool-output') return toolOutput(viewOf(fixture, invocation));
   if (name === 'diff') return diffPlans(viewOf(fixture, invocation));
-  if (name === 'show') return shown(fixture, invocation);
+  if (name === 'show') return runShow(fixture, invocation);
   if (name === 'receipt' && invocation.run !== undefined) return receiptOfRun(viewOf(fixture, invocation));
   throw new Error(`scenarios do not know the command ${name} yet: test/scenarios/moves/command.ts`);
 }
 
 const viewOf = (fixture: ScenarioFixture, invocation: Invocation): View => ({ ...invocation, store: storeOf(fixture), repository, flags: invocation });
 
-/** A plan by its digest, else what is managed where somebody stands. */
-function shown(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
+/** Shows the plan with the given digest, or else the resources of the current scope. */
+function runShow(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
   if (invocation.digest !== undefined) return showPlan(viewOf(fixture, invocation));
-  const { environment, branch, commit, pullRequest } = whereabouts(fixture, invocation);
+  const { environment, branch, commit, pullRequest } = resolveTarget(fixture, invocation);
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
   const address = { repository: repository.id, plan: 'main', environment, scope };
   return show(
@@ -161,8 +161,8 @@ function shown(fixture: ScenarioFixture, invocation: Invocation): Promise<Comman
   );
 }
 
-/** Judges the plan file and the policy as they lie in somebody's folder. */
-function validated({ plan, house }: ScenarioFixture, invocation: Invocation): CommandResult {
+/** Validates the plan file and policy in the working tree. */
+function runValidate({ plan, house }: ScenarioFixture, invocation: Invocation): CommandResult {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   try {
     const [repository] = house.sim.state().github.repositories;
@@ -175,8 +175,8 @@ function validated({ plan, house }: ScenarioFixture, invocation: Invocation): Co
   }
 }
 
-/** Writes the plan file in somebody's folder: the next push has it. */
-async function begun(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
+/** Runs `init`. The next push includes the new plan file. */
+async function runInit(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
   const path = join(folder, planPath);
   try {
@@ -190,8 +190,8 @@ async function begun(fixture: ScenarioFixture, invocation: Invocation, step: Ste
   }
 }
 
-/** Writes what is live into the plan file in somebody's folder, which the next push has. */
-async function absorbed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
+/** Runs `absorb`. The next push includes the updated plan file. */
+async function runAbsorb(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const planned = await start(fixture, { ...invocation, command: 'plan' }, step);
   const { line = '', plan } = invocation;
   const { body, absorbed: values, left } = absorbInto(Buffer.from(fixture.plan), plan, line, planned);
@@ -200,8 +200,8 @@ async function absorbed(fixture: ScenarioFixture, invocation: Invocation, step: 
   return absorbResult(invocation, { absorbed: values, left }, '');
 }
 
-/** What `git` says of the folder in which somebody types, with the flags over it. */
-function whereabouts(fixture: ScenarioFixture, { env, pr, branch, sha }: Invocation) {
+/** The checkout's branch, commit and pull request, overridden by flags. */
+function resolveTarget(fixture: ScenarioFixture, { env, pr, branch, sha }: Invocation) {
   const pull = fixture.pulls.get(fixture.on);
   const number = pr ?? (branch === undefined && pull?.number ? pull.number : undefined);
   const state = fixture.house.sim.state().github.repositories[0];
@@ -216,13 +216,13 @@ function whereabouts(fixture: ScenarioFixture, { env, pr, branch, sha }: Invocat
 
 async function personOf(fixture: ScenarioFixture, step: Step, needed: boolean): Promise<Caller['person']> {
   const principal = principalOf(step.as ?? 'kim');
-  const name = loginForPrincipal(policyFrom(fetched(fixture)), principal);
+  const name = loginForPrincipal(policyFrom(fetchedPolicy(fixture)), principal);
   if (name === undefined && needed) throw unmappedPrincipalError(principal);
   return { principal, ...(name === undefined ? {} : { name }) };
 }
 
-/** `lockkeeper.yaml` of the default branch, as a clone has it that fetches whenever it can. */
-function fetched({ house }: ScenarioFixture): string | undefined {
+/** `lockkeeper.yaml` of the default branch, as last fetched by the user's clone. */
+function fetchedPolicy({ house }: ScenarioFixture): string | undefined {
   const [place] = house.sim.state().github.repositories;
   return place?.commits[place.branches['main'] ?? '']?.files['lockkeeper.yaml'];
 }
@@ -236,25 +236,25 @@ async function start(
   said?: LineCommandRequest,
 ): Promise<CommandResult> {
   const { command: intent, reconcile, plan: path } = invocation;
-  const where = whereabouts(fixture, invocation);
+  const where = resolveTarget(fixture, invocation);
   const told = { ...ledgerOptions(invocation), ...recreated(invocation) };
-  if (fixture.scenario.host === 'machine') return startHere(fixture, invocation, where, step, said);
+  if (fixture.scenario.host === 'machine') return startLocally(fixture, invocation, where, step, said);
   await personOf(fixture, step, intent !== 'plan');
-  return asked(fixture, { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) }, step);
+  return runRemotely(fixture, { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) }, step);
 }
 
-/** Asks the stack, lets everything come to rest, and reads its answer. */
-async function asked(fixture: ScenarioFixture, question: CommandRequest, step: Step, about?: 'cancel' | 'undo'): Promise<CommandResult> {
+/** Sends a command to the installation, drains the queues and reads the result. */
+async function runRemotely(fixture: ScenarioFixture, question: CommandRequest, step: Step, about?: 'cancel' | 'undo'): Promise<CommandResult> {
   const id = await sendCommand(stackOf(fixture, step), question);
-  if (step.unheard) return unheard;
+  if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
-  return answerOf(fixture, await waitForRunId(storeOf(fixture), id, patience), about);
+  return readRunResult(fixture, await waitForRunId(storeOf(fixture), id, patience), about);
 }
 
-async function startHere(
+async function startLocally(
   fixture: ScenarioFixture,
   invocation: Invocation & { command: RunCommand },
-  where: ReturnType<typeof whereabouts>,
+  where: ReturnType<typeof resolveTarget>,
   step: Step,
   said?: LineCommandRequest,
 ): Promise<CommandResult> {
@@ -288,18 +288,18 @@ async function startHere(
     ...where,
   });
   await drainQueues(fixture, step);
-  return answerOf(fixture, id);
+  return readRunResult(fixture, id);
 }
 
-async function answerOf(fixture: ScenarioFixture, id: string, about?: 'cancel' | 'undo'): Promise<CommandResult> {
+async function readRunResult(fixture: ScenarioFixture, id: string, about?: 'cancel' | 'undo'): Promise<CommandResult> {
   const run = await fixture.house.run(id);
-  if (!isPausedOrDone(run)) throw new Error(`run ${id} has not come to rest: it is ${run.phase}`);
+  if (!isPausedOrDone(run)) throw new Error(`run ${id} has not paused or ended: it is ${run.phase}`);
   const report = await loadRunReport(storeOf(fixture), run);
-  return about === 'cancel' ? cancelResult(report, typedOn(fixture)) : runResult(report, typedOn(fixture), await planFacts(storeOf(fixture), run));
+  return about === 'cancel' ? cancelResult(report, hintFlagsOf(fixture)) : runResult(report, hintFlagsOf(fixture), await planFacts(storeOf(fixture), run));
 }
 
-/** What somebody typed, and nobody heard of yet. */
-const unheard: CommandResult = { exit: 0, document: {}, text: () => '' };
+/** The result of a command that has not been processed yet. */
+const pendingResult: CommandResult = { exit: 0, document: {}, text: () => '' };
 
 const give: RecordDecision = async (store, run, question, given) => {
   const stands = await recordDecision(store, { ...question, run: run.id }, { ...given, at: new Date(store.clock.now()).toISOString() });
@@ -307,7 +307,7 @@ const give: RecordDecision = async (store, run, question, given) => {
   return stands;
 };
 
-async function answer(fixture: ScenarioFixture, invocation: Invocation & { command: 'approve' | 'reject' }, step: Step): Promise<CommandResult> {
+async function runDecision(fixture: ScenarioFixture, invocation: Invocation & { command: 'approve' | 'reject' }, step: Step): Promise<CommandResult> {
   const here = fixture.scenario.host === 'machine';
   const person = here
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
@@ -322,23 +322,23 @@ async function answer(fixture: ScenarioFixture, invocation: Invocation & { comma
     note,
     here ? give : decideThroughApi(stackOf(fixture, step)),
   );
-  if (step.unheard) return unheard;
+  if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
   const rested = (await fixture.house.run(run.id)) satisfies Run;
   if (!here && rested.phase === 'awaiting' && rested.question?.q === q) {
     await waitUntilEvaluated(stackOf(fixture, step), { run: run.id, q, digest }, { person }, patience);
   }
-  return decisionResult(invocation.command, await loadRunReport(storeOf(fixture), rested), typedOn(fixture));
+  return decisionResult(invocation.command, await loadRunReport(storeOf(fixture), rested), hintFlagsOf(fixture));
 }
 
-/** A stack judges who says it; on a machine it is whoever sits there. */
-async function confirmed(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
+/** Confirms a manual step. An installation authorizes the caller; a local run trusts the local user. */
+async function runConfirm(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const { line = '', plan: path } = invocation;
-  const where = whereabouts(fixture, invocation);
+  const where = resolveTarget(fixture, invocation);
   if (fixture.scenario.host !== 'machine') {
     await personOf(fixture, step, true);
     const said = { verb: 'confirm', line } as const;
-    return asked(fixture, { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where }, step);
+    return runRemotely(fixture, { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where }, step);
   }
   const store = storeOf(fixture);
   const { environment, branch, pullRequest } = where;
@@ -348,11 +348,11 @@ async function confirmed(fixture: ScenarioFixture, invocation: Invocation, step:
   const word = { by: { name: step.as ?? 'kim', through: 'machine' as const }, start: store.ids.fresh(), at: new Date(store.clock.now()).toISOString() };
   if (!('done' in found)) await confirmStep(fixture.house.world(), scope, found, word);
   await drainQueues(fixture, step);
-  return answerOf(fixture, 'done' in found ? found.run : found.run.id);
+  return readRunResult(fixture, 'done' in found ? found.run : found.run.id);
 }
 
-/** Says of an environment that it is frozen, or no longer: as `--stack` does, or as whoever sits at the machine. */
-async function frozen(fixture: ScenarioFixture, invocation: Invocation & { command: 'freeze' | 'unfreeze' }, step: Step): Promise<CommandResult> {
+/** Freezes or unfreezes an environment, locally or as with `--stack`. */
+async function runFreeze(fixture: ScenarioFixture, invocation: Invocation & { command: 'freeze' | 'unfreeze' }, step: Step): Promise<CommandResult> {
   const store = storeOf(fixture);
   const { command: intent, env: environment = '', plan: path } = invocation;
   const now = store.clock.now();
@@ -365,30 +365,30 @@ async function frozen(fixture: ScenarioFixture, invocation: Invocation & { comma
     await drainQueues(fixture, step);
   } else {
     await personOf(fixture, step, true);
-    const { branch, commit } = whereabouts(fixture, invocation);
+    const { branch, commit } = resolveTarget(fixture, invocation);
     const question = { intent, owner: demo.owner, name: demo.repository, path, environment, branch, commit, reconcile: false } as const;
     const id = await sendCommand(stackOf(fixture, step), said === 'thaw' ? question : { ...question, freeze: said });
     await drainQueues(fixture, step);
     await waitForCommand(store, id, patience);
   }
-  return freezeResult(environment, { current: await readFreeze(store, repository.id, environment), before }, typedOn(fixture));
+  return freezeResult(environment, { current: await readFreeze(store, repository.id, environment), before }, hintFlagsOf(fixture));
 }
 
-async function again(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
+async function runRetry(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
   const found = await findRun(storeOf(fixture), repository.id, invocation.run ?? '');
   if (fixture.scenario.host === 'machine') {
     const id = await retryRun(storeOf(fixture), { ...found, options: { ...found.options, busy: 'fail' } });
     await drainQueues(fixture, step);
-    return answerOf(fixture, id);
+    return readRunResult(fixture, id);
   }
   await personOf(fixture, step, true);
   const { id, plan, environment, branch, commit } = found;
   const question = { intent: 'retry', again: id, path: plan.path, environment, branch, commit, reconcile: false } as const;
-  return asked(fixture, { ...question, owner: demo.owner, name: demo.repository }, step);
+  return runRemotely(fixture, { ...question, owner: demo.owner, name: demo.repository }, step);
 }
 
-/** A stack judges who stops or undoes a run; on a machine it is whoever sits there. */
-async function aboutRun(fixture: ScenarioFixture, invocation: Invocation & { command: 'cancel' | 'undo' }, step: Step): Promise<CommandResult> {
+/** Cancels or undoes a run. An installation authorizes the caller; a local run trusts the local user. */
+async function runCancelOrUndo(fixture: ScenarioFixture, invocation: Invocation & { command: 'cancel' | 'undo' }, step: Step): Promise<CommandResult> {
   const { command: intent, restore } = invocation;
   const store = storeOf(fixture);
   const found = await findRun(store, repository.id, invocation.run ?? '');
@@ -397,14 +397,14 @@ async function aboutRun(fixture: ScenarioFixture, invocation: Invocation & { com
     const id = intent === 'undo' ? await undoRun(store, found, { busy: 'fail', restore }) : again;
     if (intent === 'cancel') await cancelRun(store, found, { name: step.as ?? 'kim' });
     await drainQueues(fixture, step);
-    return answerOf(fixture, id, intent);
+    return readRunResult(fixture, id, intent);
   }
   await personOf(fixture, step, true);
   const question = { intent, again, path: plan.path, environment, branch, commit, reconcile: false, owner: demo.owner, name: demo.repository } as const;
-  return asked(fixture, { ...question, ...(restore && { restore }) }, step, intent);
+  return runRemotely(fixture, { ...question, ...(restore && { restore }) }, step, intent);
 }
 
-async function withdrawn(fixture: ScenarioFixture, { digest = '' }: Invocation, step: Step): Promise<CommandResult> {
+async function runWithdraw(fixture: ScenarioFixture, { digest = '' }: Invocation, step: Step): Promise<CommandResult> {
   const here = fixture.scenario.host === 'machine';
   const person = here
     ? ({ name: step.as ?? 'kim', through: 'machine' } as const)
@@ -412,7 +412,7 @@ async function withdrawn(fixture: ScenarioFixture, { digest = '' }: Invocation, 
   const run = await (here
     ? withdrawDecisionByDigest(storeOf(fixture), repository.id, digest, person)
     : sendWithdrawal(stackOf(fixture, step), repository.id, digest, person.name));
-  if (step.unheard) return unheard;
+  if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
-  return withdrawalResult(await loadRunReport(storeOf(fixture), await fixture.house.run(run.id)), typedOn(fixture), person.name);
+  return withdrawalResult(await loadRunReport(storeOf(fixture), await fixture.house.run(run.id)), hintFlagsOf(fixture), person.name);
 }

@@ -1,4 +1,4 @@
-/** `lockkeeper drift`, as `--stack` does it, or as on a person's machine: the same reads and the same answer. */
+/** Runs `lockkeeper drift` in a scenario, locally or as with `--stack`. */
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ const repository = { id: String(demo.repositoryId), owner: demo.owner, name: dem
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: AbortSignal.abort() };
 const version = '0.0.0';
 
-/** The records of what was asked for, as the command prints them. */
+/** Reads the requested drift records and returns the command's result. */
 export async function driftRead(fixture: ScenarioFixture, invocation: Invocation, where: Where, person: Caller['person'], step: Step): Promise<CommandResult> {
   const asked = parseReadRequest(invocation);
   const document = await (asked.read === 'state' ? stateOf(fixture, where, asked) : liveOf(fixture, invocation, where, asked, person, step));

@@ -108,7 +108,7 @@ export async function begin(stage: InterleavingState): Promise<void> {
   if (random.chance(0.4)) {
     house.wanted.set(random.one(['x', 'y']), '7');
     commitAs(house, `s${stage.seed}c${++stage.commits}`);
-    note(stage, 'a commit of which nobody hears');
+    note(stage, 'a commit whose webhook is lost');
   }
   if (random.chance(0.9)) await schedule(stage);
   await house.harness.quiet();

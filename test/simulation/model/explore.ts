@@ -79,7 +79,7 @@ export async function explore(setting: Setting, bounds: Bounds): Promise<Explore
     moves: 0,
   };
   await begin(search.stage);
-  await visit(search, undefined, 'the question is open', setting.budget);
+  await visit(search, undefined, 'the approval request is open', setting.budget);
   const enough = (): boolean => search.states >= bounds.states || (bounds.first === true && search.found.length > 0);
   let depth = -1;
   for (; search.next.length > 0 && !enough(); depth += 1) await goOn(search, enough);

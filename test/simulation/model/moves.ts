@@ -110,7 +110,7 @@ function answer(stage: ModelState, run: Run, question: ApprovalRequest, person: 
   };
   const cut: Move = {
     actor: person,
-    says: `${verdict}s ${which}, and dies before the run is woken`,
+    says: `${verdict}s ${which}, and crashes before the run is woken`,
     costs: 'deaths',
     make: (where) =>
       say(where, () =>
@@ -267,7 +267,7 @@ function passing(here: ModelState): Move[] {
     { actor: 'schedule', says: 'the sweep looks', costs: 'sweeps', make: (stage) => stage.harness.sweepOnce() },
     {
       actor: 'time',
-      says: 'a question’s time runs out',
+      says: 'an approval request expires',
       costs: 'days',
       async make(stage) {
         const waited = runsIn(stage).flatMap(({ id, phase, honoured }) => (phase === 'waiting' && honoured ? [`${id} ${honoured.q}`] : []));

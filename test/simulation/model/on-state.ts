@@ -65,7 +65,7 @@ function stopsOnce(before: Snapshot, after: Snapshot): string[] {
   });
   const strange = [...after.stops].flatMap(([key, { approved }]) => {
     const asked = before.stops.has(key) || after.questions.some(({ run, digest }) => key.startsWith(run) && digest === approved);
-    return asked ? [] : ['P7: plan.stale names a plan that nobody was asked about'];
+    return asked ? [] : ['P7: plan.stale names a plan without an approval request'];
   });
   return [...many, ...rewritten, ...strange];
 }
@@ -89,7 +89,7 @@ function questionPerStop({ runs, stops, questions }: Snapshot): string[] {
     const asked = questions.filter((one) => one.run === id);
     const many = (question?.q ?? 0) > mine.length + 1 ? [`I12: ${named(id)} is at question ${question?.q} after ${mine.length} stops`] : [];
     const strange = asked.filter(({ q, digest }) => q > 1 && !mine.some(({ replanned }) => replanned === digest));
-    return [...many, ...strange.map(({ q }) => `I12: no stop of ${named(id)} leads to question ${q}`)];
+    return [...many, ...strange.map(({ q }) => `I12: no stale plan of ${named(id)} leads to request ${q}`)];
   });
 }
 
@@ -141,7 +141,7 @@ export async function checkIdleState(stage: ModelState): Promise<string[]> {
     ...open.flatMap(({ run, q }) =>
       runs.get(run)?.question?.q === q && runs.get(run)?.phase === 'awaiting'
         ? []
-        : [`I11: question ${q} of ${named(run)} is open, and nobody waits for its answer`],
+        : [`I11: request ${q} of ${named(run)} is open, but no run is waiting for it`],
     ),
     ...[...stops].flatMap(([key, stop]) =>
       unfinished(
@@ -159,7 +159,7 @@ function atRest(stage: ModelState, run: Run, open: readonly ApprovalRequest[]): 
   if (run.phase === 'waiting' && !stage.past.deployed)
     return executions.length > 0 ? [`I11: ${named(run.id)} waits for a deployment, and its execution is open`] : [];
   if (run.phase !== 'awaiting') return [`I11: ${named(run.id)} stalls in ${run.phase}`];
-  if (!open.some((question) => question.run === run.id)) return [`I11: ${named(run.id)} is parked, and its question is not open`];
+  if (!open.some((question) => question.run === run.id)) return [`I11: ${named(run.id)} is waiting for approval, but its request is not open`];
   if (executions.length !== 1) return [`I11: ${executions.length} executions wait for the answer of ${named(run.id)}`];
   const answers = stage.past.said.filter((one) => one.run === run.id && one.q === run.question?.q && one.digest === run.question.digest);
   if (enough(stage, answers) && !stage.past.frozen) return [`P7: ${named(run.id)} was approved, and waits [approved-waits]`];

@@ -124,7 +124,7 @@ export const settings: readonly Setting[] = [
   settingOf('steps die', { ...nothing, answers: 1, deaths: 1, records: 1, minutes: 1 }, { faulty: 'control', states: 700 }),
   settingOf('steps of a recheck die', { ...nothing, answers: 1, deaths: 1, edits: 1, minutes: 1 }, { recheck: true, faulty: 'control', states: 700 }),
   settingOf('lines die', { ...nothing, answers: 1, deaths: 1, edits: 1, minutes: 1 }, { faulty: 'lines', states: 700 }),
-  settingOf('a death meets a cancel', { ...nothing, cancels: 1, deaths: 1, minutes: 1, sweeps: 1 }, { begins: 'approved', states: 1500 }),
+  settingOf('a crash during a cancel', { ...nothing, cancels: 1, deaths: 1, minutes: 1, sweeps: 1 }, { begins: 'approved', states: 1500 }),
   settingOf('steps stall', { ...nothing, answers: 2, stills: 1, withdrawals: 1 }, { faulty: 'control', states: 700 }),
   settingOf('lines stall', { ...nothing, answers: 1, stills: 1, edits: 1, refusals: 1 }, { ...parallel, faulty: 'lines', states: 700 }),
 ];

@@ -123,7 +123,7 @@ describe('oracles for a protected environment', () => {
     const item = told.harness.memory.items().find((one) => one.sk.startsWith('QUESTION#')) as { pk: string; sk: string };
     await plant(told, item.pk, `${item.sk}9`, { ...item, q: 9, state: 'open' });
     const all = said(told);
-    expect(all).toMatch(/^I12: .* open questions although it is done/m);
+    expect(all).toMatch(/^I12: .* open requests although it is done/m);
     expect(all).toMatch(/^I12: .* questions for 0 stops/m);
   });
 

@@ -124,7 +124,7 @@ export const things: Op<Live> = {
     id: { available: 'immediate', about: 'Id of the first thing.' },
     value: { available: 'immediate', about: 'Its value.' },
     token: { available: 'immediate', sensitive: true, about: 'What opens it.' },
-    once: { available: 'immediate', sensitive: true, once: true, about: 'What is told when it is made, and never again.' },
+    once: { available: 'immediate', sensitive: true, once: true, about: 'Returned only when the resource is created.' },
     url: { available: 'external', event: 'deploy', about: 'Where it is deployed.' },
   },
   keyParams: ['prefix'],

@@ -42,7 +42,7 @@ export const cardCases: readonly Case[] = [
   {
     id: 'click-on-stale-card',
     name: 'a user clicks a stale card while the next request is open',
-    source: 'protocol P7, a decision is of one question',
+    source: 'protocol P7, a decision belongs to one approval request',
     guards: ['I7', 'I12'],
     async play(simulator) {
       await awaitingApproval(simulator);

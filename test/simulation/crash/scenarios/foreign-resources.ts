@@ -9,7 +9,7 @@ const theirs = 'theirs';
 
 const checkUntouched = ({ harness }: Simulator): string[] => {
   const value = harness.provider.find(theirs)?.value;
-  return value === 'by hand' ? [] : [`I5: what somebody made by hand is ${value}`];
+  return value === 'by hand' ? [] : [`I5: the manually created resource is ${value}`];
 };
 
 const changed = { pull: 7, commit: 'two', things: ['a', 'b', 'more', theirs] };
@@ -70,7 +70,7 @@ export const taken: CrashScenario = {
     const outcome = runsOf(harness).at(-1)?.outcome;
     // Remove the conflict from the plan.
     harness.pull(7, 'one', [{ id: 'a', things: { a: '1' } }]);
-    return [...checkUntouched(simulator), ...(outcome === 'failed' ? [] : [`I5: a line that wants what is somebody else's ends its run ${outcome}`])];
+    return [...checkUntouched(simulator), ...(outcome === 'failed' ? [] : [`I5: a line that declares another owner's resource ends its run ${outcome}`])];
   },
   where: { pull: 7, commit: 'one', things: ['a', theirs] },
 };

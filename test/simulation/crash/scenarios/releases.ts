@@ -157,7 +157,7 @@ export const renewal: CrashScenario = {
     const renewed = simulator.harness.memory.writes.filter(
       ({ applied: won, key, change }) => won && key.sk === 'LEASE' && 'set' in change && isRenewal(change.set),
     );
-    return [...isComplete(simulator, befallen), ...(renewed.length > 0 || befallen.fault ? [] : ['I9: nobody has renewed the lease'])];
+    return [...isComplete(simulator, befallen), ...(renewed.length > 0 || befallen.fault ? [] : ['I9: the lease was not renewed'])];
   },
   where: { ...where, things: ['a', 'b', 'c', 'd', 'dd', 'e'] },
 };

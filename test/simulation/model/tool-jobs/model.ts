@@ -110,7 +110,7 @@ export function toolJobs(faults: Faults, without: DisabledRules = {}, second: 'a
       return [begin('a control step wants the lease', { at: 'grant', control: true })];
     if (run.at === 'line' && run.workers.length === 0) return [begin('its line is delivered', {})];
     if (run.at === 'line' && run.workers.length === 1 && left.doubles > 0)
-      return [{ ...begin('its line is delivered beside that', {}, { ...left, doubles: left.doubles - 1 }), fault: true }];
+      return [{ ...begin('its line is delivered again concurrently', {}, { ...left, doubles: left.doubles - 1 }), fault: true }];
     if (run.at !== 'settling') return [];
     const freed = lease.holder === id ? { ...lease, live: false } : lease;
     return [{ says: 'settles', to: { ...state, lease: freed, runs: replaced(state.runs, id, { ...run, at: lease.holder === id ? 'done' : 'fenced out' }) } }];

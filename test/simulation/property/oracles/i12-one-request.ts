@@ -18,12 +18,12 @@ export function invalidApprovalRequests({ harness }: Observations): string[] {
     const numbers = own.map((item) => item['q'] as number);
     const wrong = [];
     if (run.phase === 'awaiting' && (open.length !== 1 || open[0]?.['digest'] !== run.question?.digest))
-      wrong.push(`${open.length} open questions while it asks`);
-    if (run.phase === 'done' && open.length > 0) wrong.push(`${open.length} open questions although it is done`);
-    if (new Set(numbers).size !== numbers.length) wrong.push(`a question number twice: ${numbers}`);
+      wrong.push(`${open.length} open requests while it waits for approval`);
+    if (run.phase === 'done' && open.length > 0) wrong.push(`${open.length} open requests although it is done`);
+    if (new Set(numbers).size !== numbers.length) wrong.push(`a duplicate request number: ${numbers}`);
     if (own.length > 1 + stops.length) wrong.push(`${own.length} questions for ${stops.length} stops`);
     const unsaid = stops.filter((stop) => stop.replanned === null);
-    if (run.phase === 'awaiting' && unsaid.length > 0) wrong.push('a stop that says nothing of the plan made anew, although that is asked about');
+    if (run.phase === 'awaiting' && unsaid.length > 0) wrong.push('a stale record does not name the new plan that awaits approval');
     if (run.outcome === 'complete' && unsaid.length > 0) wrong.push('complete, with a stop that was never planned again');
     return wrong.map((why) => `I12: run ${run.id}: ${why}`);
   });

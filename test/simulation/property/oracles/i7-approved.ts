@@ -30,7 +30,7 @@ function notGivenBack({ sent }: Observations, one: Sent): string | undefined {
 
 function notApproved(stage: Observations, one: Sent): string | undefined {
   const { honoured } = one.run;
-  if (!honoured) return 'no decision was honoured';
+  if (!honoured) return 'no decision was consumed';
   const answers = stage.answers.filter(
     (answer) => answer.run === one.run.id && answer.q === honoured.q && answer.digest === honoured.digest && answer.at <= one.at,
   );

@@ -172,7 +172,7 @@ async function end(state: ScenarioState): Promise<void> {
   if (String(live) !== 'thing.a=9,thing.b=2') broken.push(`the stack holds ${live}`);
   const ledger = await readLedgerLine(harness.memory.table, scope, 'net');
   if (ledger?.external?.ended === undefined) broken.push('P9: a record is open when idle');
-  if (ledger?.left) broken.push(`P9: nobody has told what became of ${ledger.left.token}`);
+  if (ledger?.left) broken.push(`P9: no outcome was reported for ${ledger.left.token}`);
   if (ledger?.entries[0]?.stack?.state?.serial !== self.state().serial) broken.push('the ledger does not know the state that the last apply left');
   await close(state);
 }
@@ -186,7 +186,7 @@ async function close({ self, broken, said }: ScenarioState): Promise<void> {
   if (outcome !== 'complete') broken.push(`the removal ends ${outcome}`);
   if (self.state().live.size === 0) return;
   const { kept = [] } = await self.harness.report(id);
-  if (kept.length === 0) broken.push('I8: something of the stack is left, and nobody is told');
+  if (kept.length === 0) broken.push('I8: resources of the stack remain but are not reported');
   if (!said.some((text) => text.endsWith('is gone with its answer'))) broken.push('I8: something of the stack is left, and every answer was heard');
 }
 
