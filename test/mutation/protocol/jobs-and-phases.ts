@@ -68,7 +68,7 @@ export const jobsAndPhases: readonly ProtocolMutant[] = [
     name: 'control messages from another round are dropped',
     edits: [
       replace('step.message-schema', '$zod.strictObject($target)', '{ ...$$, round: $zod.number().optional() }'),
-      replace('step.queue', '{ format: 1 }', '{ ...$$, round: $1.round }'),
+      replace('step.queue', '{ format: controlFormat.wake }', '{ ...$$, round: $1.round }'),
       insertBefore('step.advance', 'if ($1.round !== undefined && $1.round !== {{step.run-item}}.round) return;'),
       replace('sweep.stalled', "$_('open')", '0'),
     ],
