@@ -44,7 +44,7 @@ export function opBinder(settings: HttpSettings): BindOp {
         ...http,
         adapter: op.adapter,
         ...(op.connection ? userDefinedTarget(baseUrl, simulatedApis, settings.fetch ?? fetchPublic) : { baseUrl }),
-        authorize: headers,
+        authorize: simulatedApis === undefined || op.connection ? headers : { ...headers, ...simulatedPush(binding) },
         credential,
         guard: binding.guard,
         clock,
@@ -55,6 +55,9 @@ export function opBinder(settings: HttpSettings): BindOp {
     };
   };
 }
+
+/** A real host learns of a commit from git. A fake has to be told, so that it can build it. */
+const simulatedPush = ({ context }: Binding): Record<string, string> => ({ 'x-simulated-push': `${context.sha}#${context.pullRequest ?? ''}` });
 
 /** Shared across the process to reuse connections. */
 const sharedPublicFetch = publicFetch();
@@ -72,7 +75,7 @@ function validateProviderBlock(op: Op, binding: Binding): void {
 
 function defaultConnection(op: Op, where: Pick<HttpSettings, 'baseUrls' | 'simulatedApis'>, credentialOf: (spec: CredentialSpec) => string): Connection {
   const [credential] = op.credentials;
-  const headers = credential === undefined ? {} : { authorization: `Bearer ${credentialOf(credential)}` };
+  const headers = credential === undefined ? {} : { authorization: op.authorization?.(credentialOf) ?? `Bearer ${credentialOf(credential)}` };
   return { baseUrl: op.baseUrl ? baseUrlOf(op.baseUrl, where) : '', headers };
 }
 

@@ -1,4 +1,5 @@
 import { context, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
+import { apiUrls } from '../../infra/simulator/api-urls.ts';
 import { type Sim, startSim } from '../../infra/simulator/sim.ts';
 import { opBinder } from '../../shared/adapters/bind.ts';
 import type { ProviderBlock } from '../../shared/model/config/plan.ts';
@@ -17,7 +18,7 @@ export async function simWorld(
   const sim = await startSim();
   arrange(sim);
   const bind = opBinder({
-    baseUrls: { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk },
+    baseUrls: apiUrls(sim.urls),
     simulatedApis: sim.urls.rest,
     redact: (text) => text.replaceAll(credential, '(secret)'),
     clock: { now: () => Date.now(), sleep: async () => {} },

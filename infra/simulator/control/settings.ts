@@ -46,11 +46,7 @@ export type SettingsInput = z.input<typeof settingsSchema>;
 
 export function applySettings(world: SimState, input: SettingsInput): void {
   const given = settingsSchema.parse(input);
-  Object.assign(world.neon.settings, present(given.neon));
-  Object.assign(world.vercel.settings, present(given.vercel));
-  Object.assign(world.clerk.settings, present(given.clerk));
-  Object.assign(world.github.settings, present(given.github));
-  Object.assign(world.rest.settings, present(given.rest));
+  for (const name of settingsSchema.keyof().options) Object.assign(world[name].settings, present(given[name]));
 }
 
 function present(given: Record<string, unknown> | undefined): Record<string, unknown> {

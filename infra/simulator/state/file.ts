@@ -1,7 +1,6 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { emptyRest } from '../rest/state.ts';
-import { demoSlack } from '../slack/state.ts';
+import { demoSeed } from '../seed.ts';
 import type { SimState } from './world.ts';
 
 /** Loads saved state. Returns undefined if the file is missing, and throws for an unknown format. */
@@ -28,6 +27,6 @@ export function parseState(value: unknown): SimState {
   const state = value as Partial<SimState> | null;
   const known = state?.format === 1 && state.source && state.neon && state.vercel && state.clerk && state.github;
   if (!known) throw new Error('not a fake cloud of format 1: export one with GET /_control/state');
-  // Older state files have no `rest` or `slack`.
-  return structuredClone({ rest: emptyRest(), slack: demoSlack(), ...state }) as SimState;
+  // Older state files lack the providers that were added since.
+  return structuredClone({ ...demoSeed(), ...state }) as SimState;
 }

@@ -4,6 +4,7 @@ import type { NeonState } from '../neon/state.ts';
 import type { RestState } from '../rest/state.ts';
 import type { SlackState } from '../slack/state.ts';
 import type { VercelState } from '../vercel/state.ts';
+import type { Provider } from '../wire/rule.ts';
 import type { Source } from './ids.ts';
 
 /** All simulator state, as plain JSON. */
@@ -26,14 +27,7 @@ export interface SimContext {
   /** Returns a strictly increasing timestamp, no earlier than `now`. */
   moment(): number;
   /** Base URL of each provider, without a slash at the end. */
-  readonly urls: {
-    readonly neon: string;
-    readonly vercel: string;
-    readonly clerk: string;
-    readonly github: string;
-    readonly rest: string;
-    readonly slack: string;
-  };
+  readonly urls: Readonly<Record<Provider, string>>;
 }
 
 export function scene(world: SimState, now: number, urls: SimContext['urls']): SimContext {

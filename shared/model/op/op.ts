@@ -45,6 +45,8 @@ export interface Op<L = unknown> {
   readonly credentials: readonly CredentialSpec[];
   /** Additional credentials named by the provider block. */
   credentialsFor?(provider: ProviderBlock): readonly CredentialSpec[];
+  /** The `Authorization` header for `baseUrl`. Default: the first credential as a bearer token. */
+  authorization?(credential: (spec: CredentialSpec) => string): string;
   /** The default base URL and the variable that overrides it. Omit when using `connection`. */
   readonly baseUrl?: { readonly variable: string; readonly default: string };
   /**

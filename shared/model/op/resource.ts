@@ -28,6 +28,8 @@ export interface LiveResource {
   readonly kept?: true;
   /** The provider never returns the value: `hash` changes with every write, and `changedAt` says when. */
   readonly writeOnly?: true;
+  /** With `writeOnly`: the provider does not even show that the value was written, so `hash` is constant. */
+  readonly opaque?: true;
 }
 
 /** The difference between a resource's planned and live state. */

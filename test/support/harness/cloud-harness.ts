@@ -1,6 +1,8 @@
 /** The in-memory harness configured with the real handlers, adapters and GitHub client, which call the provider simulator over HTTP. */
+
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import { allowList } from '../../../functions/github-webhook/allow-list.ts';
+import { apiUrls } from '../../../infra/simulator/api-urls.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
 import type { Webhook } from '../../../infra/simulator/github/webhook.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
@@ -120,7 +122,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     const logAt = (level: string) => (message: string, fields?: Record<string, unknown>) =>
       void log.push(JSON.stringify({ level, message: redactor.mask(message), ...fields }));
     const send = life.wrap('provider', { fetch: observedFetch }, connectionLost);
-    const baseUrls = { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, CLERK_API_URL: sim.urls.clerk };
+    const baseUrls = apiUrls(sim.urls);
     return {
       roles: {
         async assume(role, session) {

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { apiUrls } from '../../../../../infra/simulator/api-urls.ts';
 import { type Sim, startSim } from '../../../../../infra/simulator/sim.ts';
 
 /** Long enough that a line is seen waiting for its deployment, short enough that the next command finds it done. */
@@ -21,9 +22,7 @@ export function fakeVariables({ urls }: Pick<Sim, 'urls'>): Record<string, strin
     NEON_API_KEY: 'simulated-neon-key',
     VERCEL_TOKEN: 'simulated-vercel-token',
     CLERK_SECRET_KEY: 'simulated-clerk-key',
-    NEON_API_URL: urls.neon,
-    VERCEL_API_URL: urls.vercel,
-    CLERK_API_URL: urls.clerk,
+    ...apiUrls(urls),
     SIMULATED_APIS_URL: urls.rest,
   };
 }
