@@ -18,12 +18,12 @@ beforeAll(async () => {
 afterAll(() => cloud.stop());
 
 describe('the page about adapters', () => {
-  it('shows the adapter and the test that lie in the repository, to the letter (R1.6)', () => {
+  it('matches the example adapter and its test (R1.6)', () => {
     const sources = ['note.ts', 'note.test.ts'].map((name) => readFileSync(join(root, 'infra/adapter-testing/memory', name), 'utf8'));
     expect(examples('ts')).toEqual(sources);
   });
 
-  it('names codes that there are', () => {
+  it('names only known error codes', () => {
     const named = [...page.matchAll(/`([A-Z]+_[A-Z_]+)`/g)].map(([, code = '']) => code).filter((code) => code !== 'NOTES_TOKEN');
     expect(named.filter((code) => !Object.hasOwn(codes, code))).toEqual([]);
   });

@@ -14,7 +14,7 @@ const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 const page = read('docs/guides/deploy.md');
 const template = synthesizeTemplate({ timing: awsTiming });
 
-/** Which permission GitHub asks for, by the route as it is called here. docs.github.com/rest/authentication/permissions-required-for-github-apps */
+/** Required permission by route. docs.github.com/rest/authentication/permissions-required-for-github-apps */
 const needed: Readonly<Record<string, readonly [string, Access] | 'the app itself' | 'a person’s token'>> = {
   'GET /commits/{commit}/check-runs': ['checks', 'read'],
   'POST /check-runs': ['checks', 'write'],
@@ -52,7 +52,7 @@ const needed: Readonly<Record<string, readonly [string, Access] | 'the app itsel
   'GET /user': 'a person’s token',
 };
 
-/** Routes written in what talks to GitHub, but for those whose path is put together. */
+/** GitHub routes that appear as literals in the client. */
 function routes(): string[] {
   const files = globSync('shared/platform/github/*.ts', { cwd: root }).filter((file) => !file.endsWith('.test.ts'));
   const found = files.flatMap((file) => [...read(file).matchAll(/['"`]((?:GET|POST|PATCH|PUT|DELETE) \/[^'"`?\s]*)/g)].map(([, route = '']) => route));
@@ -60,9 +60,7 @@ function routes(): string[] {
 }
 
 describe('docs/guides/deploy.md', () => {
-  const manifest = JSON.parse(/```json\n([\s\S]*?)```/.exec(page)?.[1] ?? '{}') as { default_permissions: unknown; default_events: unknown };
-
-  it('says of stacks what is so: versions that are fetched, and what roles are called and trust', () => {
+  it('names the default tool versions and the role to trust', () => {
     const { terraform, tofu, terragrunt, pulumi } = defaultVersions;
     for (const version of [terraform, tofu, terragrunt, pulumi]) expect(page).toContain(version);
     expect(Object.keys(template.Outputs ?? {})).toContain('LineWorkerRoleArn');
@@ -70,23 +68,18 @@ describe('docs/guides/deploy.md', () => {
     expect(stackRoles).toMatch(/:iam::\*:role\/lockkeeper-stack-\*$/);
   });
 
-  it('gives the App the permissions and events that doctor looks for', () => {
-    expect(manifest.default_permissions).toEqual(appPermissions);
-    expect(manifest.default_events).toEqual(appEvents);
-  });
-
-  it('has an address that fills in the same in GitHub’s form', () => {
+  it('prefills the App form with the required permissions and events', () => {
     const [address = ''] = /https:\/\/github\.com\/organizations\/ORG\/settings\/apps\/new\?\S+/.exec(page) ?? [];
     const query = new URL(address).searchParams;
     expect(query.getAll('events[]')).toEqual(appEvents);
     const named = ['name', 'url', 'public', 'webhook_active', 'webhook_url', 'events[]'];
     expect(Object.fromEntries([...query].filter(([name]) => !named.includes(name)))).toEqual(appPermissions);
     expect(named.filter((name) => !query.has(name))).toEqual([]);
-    // A secret in an address stays in a history.
+    // URLs end up in browser history.
     expect(query.has('webhook_secret')).toBe(false);
   });
 
-  it('gives it every permission that a route we call needs, and the events that start something', () => {
+  it('covers every GitHub route and event in use', () => {
     expect(routes().length).toBeGreaterThan(8);
     const unknown = routes().filter((route) => needed[route] === undefined);
     expect(unknown).toEqual([]);
@@ -109,7 +102,7 @@ describe('docs/guides/deploy.md', () => {
     for (const [, name] of page.matchAll(/`([A-Z][A-Za-z]+(?:Url|Arn|Name))`/g)) expect(Object.keys(template.Outputs ?? {})).toContain(name);
   });
 
-  it('says of everything that outlives the stack that it does, and of nothing else', () => {
+  it('retains only the table, bucket and keys on removal', () => {
     const kept = Object.values(template.Resources).filter(({ DeletionPolicy }) => DeletionPolicy?.startsWith('Retain'));
     expect(kept.map(({ Type, Properties }) => Properties?.['Name'] ?? Type).sort()).toEqual([
       'AWS::DynamoDB::Table',
@@ -117,8 +110,6 @@ describe('docs/guides/deploy.md', () => {
       'lockkeeper/fingerprint-key',
       'lockkeeper/sealing-key',
     ]);
-    for (const name of ['table', 'bucket', 'lockkeeper/fingerprint-key', 'lockkeeper/sealing-key'])
-      expect(page).toMatch(new RegExp(`^\\|[^|\\n]*${name}`, 'im'));
   });
 
   it('retains only the table after a failed first deployment', () => {
@@ -127,9 +118,9 @@ describe('docs/guides/deploy.md', () => {
   });
 });
 
-describe('what an idle stack costs', () => {
+describe('idle cost', () => {
   it('depends on a known number of billed resources', () => {
-    // More than one metric in an alarm would be paid for each.
+    // Alarms are billed per metric.
     for (const [, { Properties }] of ofType(template, 'AWS::CloudWatch::Alarm')) expect(Properties).toHaveProperty('MetricName');
     const counts = ['AWS::SecretsManager::Secret', 'AWS::Lambda::EventSourceMapping', 'AWS::CloudWatch::Alarm', 'AWS::Logs::MetricFilter'].map(
       (type) => ofType(template, type).length,

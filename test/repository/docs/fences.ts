@@ -1,37 +1,35 @@
-/** The fenced examples of the documentation, as its tests find them. */
+/** Reads the manual and its fenced examples. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const root = join(import.meta.dirname, '../../..');
-/** Every page a reader of the product opens: decisions are records, and show no examples. */
 export const pages: readonly string[] = globSync(['*.md', 'docs/**/*.md'], { cwd: root }).sort();
 export const textOf = (page: string): string => readFileSync(join(root, page), 'utf8');
 
 export interface Fence {
   readonly page: string;
-  /** The line of the page on which it begins, from 1. */
+  /** One-based line number. */
   readonly at: number;
-  /** What stands after the backticks: a language, and how the example is judged. */
+  /** The text after the opening backticks. */
   readonly info: string;
   readonly body: string;
-  /** The session it is a part of, as the comment right above it says. */
-  readonly session?: string;
 }
 
-const fence = /^(?: *<!-- session: (\S+) -->\n)?( *)```(.*)\n([\s\S]*?)^\2```$/gm;
+const fence = /^( *)```(.*)\n([\s\S]*?)^\1```$/gm;
+
+export const proseOf = (page: string): string => textOf(page).replaceAll(fence, '');
 
 export function fencesOf(page: string): Fence[] {
   const text = textOf(page);
-  return [...text.matchAll(fence)].map(({ 1: session, 2: indent = '', 3: info = '', 4: body = '', index }) => ({
+  return [...text.matchAll(fence)].map(({ 1: indent = '', 2: info = '', 3: body = '', index }) => ({
     page,
     at: text.slice(0, index).split('\n').length,
     info,
     body: body.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
-    ...(session === undefined ? {} : { session }),
   }));
 }
 
 export const fences: readonly Fence[] = pages.flatMap(fencesOf);
 
-/** What a command line of an example says after the program's name. Quoted words are one. */
+/** Splits a command line into arguments, honoring double quotes. */
 export const wordsOf = (line: string): string[] => [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, whole, word]) => whole ?? word ?? '');

@@ -1,20 +1,21 @@
 /** The plans of the README and of the reference are planned, applied and removed, through the handlers, against the fake cloud. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { actionExample, listItemExample, resourceExample } from '../../../infra/reference/http-ops.ts';
+import { registry } from '../../../shared/adapters/registry.ts';
+import { readPlan } from '../../../shared/plan/read.ts';
 import { play } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
 import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
 import { fences } from './fences.ts';
 
 const plans = fences.filter(({ info }) => info === 'yaml').map(({ page, body }, at) => ({ page, at: at + 1, body }));
-/** Whatever waits for the deployment gets it. */
 const usual = [
   { open: 'feat', expect: { status: 'partial' } },
   { deployment: 'READY', expect: { status: 'complete' } },
   { close: true, expect: { status: 'complete', managed: 0, neon: [], vercel: {}, clerk: [] } },
 ];
 
-describe('a plan of the documentation does what it says:', () => {
+describe('example plans', () => {
   let cloud: ClockedCloud;
   beforeAll(async () => {
     cloud = await openCloud();
@@ -25,11 +26,16 @@ describe('a plan of the documentation does what it says:', () => {
 
   it.each(plans.filter(({ body }) => body.includes('clerk')))('$page, plan $at', ({ page, body }) => playPlan(page, body));
 
-  it('leaves none of them out', () => {
+  it.each(plans)('$page, plan $at: has no errors or warnings', ({ body }) => {
+    const { problems, warnings } = readPlan(body, 'release.plan.yaml', registry);
+    expect([...problems, ...warnings]).toEqual([]);
+  });
+
+  it('are all run by a test', () => {
     const played = plans.filter(
       ({ page, body }) =>
         body.includes('clerk') ||
-        ['docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
+        ['README.md', 'docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
     );
     expect(plans).toEqual(played);

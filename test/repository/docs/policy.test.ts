@@ -31,30 +31,30 @@ const push = { kind: 'push', branch: 'main', defaultBranch: 'main' } as const;
 const pullRequest = { kind: 'pull_request' } as const;
 
 describe('a policy in the documentation', () => {
-  it.each(policies)('$name, policy $at: has no mistake, and leaves no doubt', ({ policy }) => {
+  it.each(policies)('$name, policy $at: has no errors or warnings', ({ policy }) => {
     const { problems, warnings } = read(policy);
     expect([...problems, ...warnings]).toEqual([]);
   });
 });
 
 describe('the examples of docs/reference/policy.md', () => {
-  it('are all judged here', () => {
+  it('are all tested', () => {
     expect(more).toEqual([]);
     expect(blocks(page, 'yaml')).toEqual([]);
   });
 
-  it('show in full what holds without a file', () => {
+  it('match the defaults', () => {
     const policy = read(usual).policy as Policy;
-    const said = policyOf();
+    const defaults = policyOf();
 
-    for (const event of [pullRequest, push]) expect(runsFor(policy, event)).toEqual(runsFor(said, event));
+    for (const event of [pullRequest, push]) expect(runsFor(policy, event)).toEqual(runsFor(defaults, event));
     for (const environment of ['preview', alwaysProtected]) {
-      expect(isProtected(policy, environment)).toBe(isProtected(said, environment));
+      expect(isProtected(policy, environment)).toBe(isProtected(defaults, environment));
       expect({ ...policy.environments[environment], protected: false }).toEqual(read('version: 1\nenvironments: { x: {} }').policy?.environments['x']);
     }
   });
 
-  it('show a monorepo whose second plan goes through staging, and two approvers beside a team, of whom one decides through a stack and in Slack', () => {
+  it('configure plans, approvers and teams', () => {
     const policy = read(whole).policy as Policy;
 
     expect(runsFor(policy, push).map(({ plan, environment }) => `${plan} ${environment}`)).toEqual([
@@ -68,7 +68,7 @@ describe('the examples of docs/reference/policy.md', () => {
     expect(teamsOf(policy, 'production')).toEqual(['acme/releases']);
   });
 
-  it('show mistakes with exactly what is said of them', () => {
+  it('show the real validation errors', () => {
     const [mistaken, ...others] = blocks(page, 'yaml mistaken-policy');
     const [printed] = blocks(page, 'text');
     const { problems } = read(mistaken);
