@@ -7,7 +7,7 @@ const page = readFileSync(join(import.meta.dirname, '../../docs/reference/reliab
 const tables = page.match(/(?:^\|.*\n)+/gm) ?? [];
 
 test('docs/reference/reliability.md lists exactly the known emulator differences', () => {
-  const lists = { MiniStack: machineUnkeptBy('MiniStack 1.5.33'), 'embedded stack': embeddedMachineUnkept, fauxqs: fauxqsUnkept, memory: memoryQueuesUnkept };
+  const lists = { MiniStack: machineUnkeptBy('MiniStack 1.5.33'), 'local emulator': embeddedMachineUnkept, fauxqs: fauxqsUnkept, memory: memoryQueuesUnkept };
   const known = Object.entries(lists).flatMap(([who, unkept]) => Object.entries(unkept).map(([promise, instead]) => ({ promise, who, instead })));
   const table = tables.find((candidate) => known.some(({ promise }) => candidate.includes(`| ${promise} |`))) ?? '';
   const told = table

@@ -37,7 +37,7 @@ export interface QueuesUnderTest {
 }
 
 /** Guarantees that some implementations lack. */
-export type QueuePromise = 'a message has its repository as its group' | 'what SQS refuses of a batch is refused, and the rest is queued';
+export type QueuePromise = 'messages are grouped by repository' | 'invalid batch entries are rejected and the rest queued';
 
 /** What every implementation of the Queues port must do, and the queues behind it. */
 export function queuesContract(name: string, start: () => Promise<QueuesUnderTest>, unkept: Unkept<QueuePromise> = {}): void {
@@ -205,14 +205,14 @@ export function queuesContract(name: string, start: () => Promise<QueuesUnderTes
       for (const one of received) await one.finish();
       return received.map(({ group }) => group);
     };
-    testGuarantee(unkept, 'a message has its repository as its group', {
+    testGuarantee(unkept, 'messages are grouped by repository', {
       kept: async () => expect(await groups()).toEqual(['4711', '42']),
       instead: async () => expect(await groups()).toEqual([undefined, undefined]),
     });
 
     /** SQS rejects U+FFFF in messages. */
     const withOneRefused = () => [line('a'), line('\uffff'), line('c')];
-    testGuarantee(unkept, 'what SQS refuses of a batch is refused, and the rest is queued', {
+    testGuarantee(unkept, 'invalid batch entries are rejected and the rest queued', {
       async kept() {
         const messages = withOneRefused();
         await expect(under.queues.lines(messages)).rejects.toMatchObject({

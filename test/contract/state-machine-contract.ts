@@ -25,10 +25,10 @@ export interface StateMachineUnderTest {
 
 /** Guarantees that some implementations lack. */
 export type MachinePromise =
-  | 'a message of a state has the repository as its group'
-  | 'a question that runs out is told to the controller, one answered in time is not, and its token is gone'
-  | 'an answer that asks without a time ends the execution, and nobody is asked'
-  | 'of two that complete a token at once one hears that it is gone';
+  | 'task messages are grouped by repository'
+  | 'only an undecided approval request times out, which notifies the controller and invalidates its token'
+  | 'an approval request without a timeout ends the execution'
+  | 'only one of two concurrent token completions succeeds';
 
 /** What every implementation of the StateMachine port must do with the approval flow behind it (P7). */
 export function stateMachineContract(name: string, start: () => Promise<StateMachineUnderTest>, unkept: Unkept<MachinePromise> = {}): void {
@@ -125,7 +125,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await finish(one, (await woken(one, 'guard')).token);
       return answers.sort();
     };
-    testGuarantee(unkept, 'of two that complete a token at once one hears that it is gone', {
+    testGuarantee(unkept, 'only one of two concurrent token completions succeeds', {
       kept: async () => expect(await completedTwiceAtOnce()).toEqual(['done', 'gone']),
       instead: async () => expect(await completedTwiceAtOnce()).toContain('done'),
     });
@@ -138,7 +138,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       await finish(one, token);
       return group;
     };
-    testGuarantee(unkept, 'a message of a state has the repository as its group', {
+    testGuarantee(unkept, 'task messages are grouped by repository', {
       kept: async () => expect(await groupOfQuestion()).toBe('4711'),
       instead: async () => expect(await groupOfQuestion()).toBeUndefined(),
     });
@@ -202,7 +202,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       expect(await under.machine.succeed((await woken(one, 'ask')).token, { next: 'ask' })).toBe('done');
       return one;
     };
-    testGuarantee(unkept, 'an answer that asks without a time ends the execution, and nobody is asked', {
+    testGuarantee(unkept, 'an approval request without a timeout ends the execution', {
       kept: async () => over(await askedWithoutTime()),
       async instead() {
         const one = await askedWithoutTime();
@@ -239,7 +239,7 @@ export function stateMachineContract(name: string, start: () => Promise<StateMac
       const question = await woken(unanswered, 'ask');
       return { answered, guard, unanswered, question, seconds };
     }
-    testGuarantee(unkept, 'a question that runs out is told to the controller, one answered in time is not, and its token is gone', {
+    testGuarantee(unkept, 'only an undecided approval request times out, which notifies the controller and invalidates its token', {
       async kept() {
         const { answered, guard, unanswered, question, seconds } = await askedFor();
         under.pass(seconds);
