@@ -87,7 +87,7 @@ test.each(searches)('logs $group | $command finds each of its terms', ({ group, 
 });
 
 test('the searches after a dead letter show the cause and the message id', () => {
-  const causes = searches.filter(({ command }) => command.includes('a job failed'));
+  const causes = searches.filter(({ command }) => command.includes('job failed'));
   expect(causes.map(({ group }) => group)).toEqual(['RunController', 'LineWorker']);
   for (const { group, command } of causes) expect(search(group, command)).toMatch(/"messageId":"m-\d+".*"why":"the planted cause"/);
 });
