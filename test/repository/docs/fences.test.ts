@@ -53,7 +53,7 @@ describe('commands in prose', () => {
   });
 
   it('has a row for every command in docs/cli.md, and no other', () => {
-    const rows = [...textOf('docs/cli.md').matchAll(/^\| `([a-z][a-z-]*)(?: [^`]+)?` +\| [A-Z]/gm)].map(([, name = '']) => name);
+    const rows = [...textOf('docs/cli.md').matchAll(/^\| `([a-z][a-z-]*)(?: [^`]+)?` +\| \[?[A-Z]/gm)].map(([, name = '']) => name);
     expect(rows.toSorted()).toEqual(Object.keys(commands).sort());
   });
 });
