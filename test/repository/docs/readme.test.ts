@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { playForLeaks } from '../../scenarios/play.ts';
 import { scenarioSchema } from '../../scenarios/scenario.ts';
-import { openCloud } from '../../support/house/cloud.ts';
+import { openCloud } from '../../support/harness/cloud.ts';
 import { fencesOf } from './fences.ts';
 
 const example = (language: string): string => fencesOf('README.md').find(({ info }) => info === language)?.body ?? '';
