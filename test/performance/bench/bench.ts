@@ -1,21 +1,26 @@
 /** `npm run bench`: reports every budget. `--check` gates on counts and simulated time only, so a slow machine cannot fail it. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import type { CliOptions } from './cli/wall-time.ts';
 import { againstRecord } from './cost/cost.ts';
 import { writeRecord } from './cost/write-record.ts';
 import { chosenParts, parts } from './parts.ts';
 import { type Row, tableOf } from './row.ts';
 import { recordSizes, withBundles } from './webhook/bundle-size.ts';
 
-const usage = `usage: npm run bench -- [--check] [--json] [--record] [--write] [--only <${Object.keys(parts).join('|')}>]…
+const usage = `usage: npm run bench -- [--check] [--json] [--record] [--write] [--checkout <folder>] [--runs <n>] [--only <${Object.keys(parts).join('|')}>]…
 
-Measures what a line costs and how long it takes, as counts, ratios and simulated time.
-  --check   measures only counts and simulated time, and exits 1 when one misses its budget
-  --only    one part, or several
-  --json    as JSON
-  --record  records the bundle sizes that --check compares against
-  --write   measures everything and regenerates docs/bench (about five minutes on an idle machine)`;
+Measures the CLI's wall time and memory, and what a line costs on AWS.
+  --check     measures only counts and simulated time, and exits 1 when one misses its budget
+  --only      one part, or several
+  --checkout  measures the CLI of another checkout, in the parts terraform, start-up and scale
+  --runs      runs per measurement, in the same parts
+  --json      as JSON
+  --record    records the bundle sizes that --check compares against
+  --write     regenerates docs/bench; with --only, keeps the results of the other parts`;
 
-interface Options {
+interface Options extends CliOptions {
   readonly check: boolean;
   readonly json: boolean;
   readonly record: boolean;
@@ -39,30 +44,48 @@ function readOptions(args: readonly string[]): Options | string {
   try {
     const { values } = parseArgs({
       args: [...args],
-      options: { check: flag, json: flag, record: flag, write: flag, help: flag, only: { type: 'string', multiple: true, default: [] } },
+      options: {
+        check: flag,
+        json: flag,
+        record: flag,
+        write: flag,
+        help: flag,
+        checkout: { type: 'string' },
+        runs: { type: 'string' },
+        only: { type: 'string', multiple: true, default: [] },
+      },
     });
     if (values.help) return usage;
     const unknown = values.only.find((name) => parts[name] === undefined);
-    return unknown === undefined ? values : `there is no part ${unknown}\n${usage}`;
+    if (unknown !== undefined) throw new Error(`there is no part ${unknown}`);
+    if (values.runs !== undefined && !/^[1-9]\d*$/.test(values.runs)) throw new Error('--runs must be a positive integer');
+    if (values.checkout !== undefined && values.write) throw new Error('--write records this checkout only');
+    const checkout = resolve(values.checkout ?? join(import.meta.dirname, '../../..'));
+    if (!existsSync(join(checkout, 'functions/cli'))) throw new Error(`${checkout} is not a checkout of Lockkeeper`);
+    return { ...values, checkout, runs: values.runs === undefined ? undefined : Number(values.runs) };
   } catch (error) {
     return `${(error as Error).message}\n${usage}`;
   }
 }
 
-async function measure({ check, json, write, only }: Options): Promise<void> {
+async function measure({ check, json, write, only, ...cli }: Options): Promise<void> {
   const print = outputOfItsOwn();
   const rows: Row[] = [];
   let failed = false;
   for (const [name, part] of chosenParts(only, check)) {
     const began = performance.now();
-    const measured = await part.measure();
+    const measured = await part.measure(cli);
     rows.push(...measured);
     failed ||= part.gates && measured.some((row) => !row.ok);
     process.stderr.write(`${name}: ${((performance.now() - began) / 1000).toFixed(1)} s\n`);
   }
   const missed = rows.filter((row) => !row.ok);
   // When recording, skip the comparison with the previous record.
-  if (write) await writeRecord(rows.filter(({ what }) => !what.endsWith(againstRecord)));
+  if (write)
+    await writeRecord(
+      rows.filter(({ what }) => !what.endsWith(againstRecord)),
+      only,
+    );
   print(json ? `${JSON.stringify({ ok: missed.length === 0, rows }, null, 2)}\n` : tableOf(rows));
   if (missed.length > 0) process.stderr.write(`${missed.length} of ${rows.length} budgets missed:\n${missed.map(asLine).join('\n')}\n`);
   process.exitCode = check && failed ? 1 : 0;

@@ -1,3 +1,4 @@
+import { againstTerraform, type CliOptions, scale, startUp } from './cli/wall-time.ts';
 import { costPerLine } from './cost/cost.ts';
 import { storyRequests } from './demo.ts';
 import { growth } from './domain/growth.ts';
@@ -16,11 +17,14 @@ import { importTimes } from './webhook/import-time.ts';
 interface Part {
   /** Whether a missed budget fails `--check`. Only counts and simulated time may: wall-clock time depends on the machine. */
   readonly gates: boolean;
-  readonly measure: () => Promise<Row[]> | Row[];
+  readonly measure: (options: CliOptions) => Promise<Row[]> | Row[];
 }
 
 /** What is measured, in this order. Timings come first, before anything has warmed or filled the process. */
 export const parts: Readonly<Record<string, Part>> = {
+  terraform: { gates: false, measure: againstTerraform },
+  'start-up': { gates: false, measure: startUp },
+  scale: { gates: false, measure: scale },
   'plan-file': { gates: false, measure: planFile },
   redaction: { gates: false, measure: redaction },
   webhook: { gates: true, measure: () => withBundles(async ({ folder, made }) => [...(await callsBeforeAnswer(folder)), ...bundleSizes(made)]) },
