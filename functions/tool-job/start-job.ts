@@ -1,24 +1,26 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { readJobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
-import { s3Reads, s3Writes } from '../../shared/platform/aws/aws-clients.ts';
-import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
+import type { Objects } from '../../shared/ports/objects.ts';
 import { type RunJobOptions, runJob } from './run-job.ts';
+
+/** Opens the store of the job's mailbox: S3, or the CLI's state database. */
+export type OpenBucket = (bucket: string, environment: NodeJS.ProcessEnv) => Objects;
 
 /**
  * Entry point of a tool job. The runner passes a token; all other input arrives through the mailbox. Tool output may contain secrets and is
  * never printed.
  * @param times overrides the default timings.
  */
-export async function startJob(times?: RunJobOptions['times']): Promise<void> {
+export async function startJob(openBucket: OpenBucket, times?: RunJobOptions['times']): Promise<void> {
   const environment = { ...process.env };
   const tmp = tmpdir();
   const place = readJobEnvironment(environment);
   try {
     await runJob({
       place,
-      objects: s3Objects({ bucket: place.bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock, unlisted: true }),
+      objects: openBucket(place.bucket, environment),
       random: randomBytes,
       clock: systemClock,
       path: environment['PATH'] ?? '/usr/local/bin:/usr/bin:/bin',

@@ -4,7 +4,7 @@ import { type LocalStack, startLocalStack } from '../../../../../infra/local/sta
 import { LockkeeperError } from '../../../../../shared/errors/error.ts';
 import type { Session } from '../../../model/session.ts';
 import { createStore } from '../../store.ts';
-import { fakeVariables, startFakeCloud } from './fake-cloud.ts';
+import { fakeVariables, startFakeCloud } from '../fake-cloud.ts';
 import { handlers } from './handlers.ts';
 import { programs } from './programs.ts';
 import { packagedTemplate, withConcurrency, withoutWorkers } from './template.ts';

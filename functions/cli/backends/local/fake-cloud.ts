@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { apiUrls } from '../../../../../infra/simulator/api-urls.ts';
-import { type Sim, startSim } from '../../../../../infra/simulator/sim.ts';
+import { apiUrls } from '../../../../infra/simulator/api-urls.ts';
+import { type Sim, startSim } from '../../../../infra/simulator/sim.ts';
 
 /** Long enough that a line is seen waiting for its deployment, short enough that the next command finds it done. */
 const buildMs = 1_500;
