@@ -28,8 +28,13 @@ export async function buildAdapterKit(root: string, outdir: string): Promise<voi
     external: ['zod', 'vitest'],
     alias: { 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') },
   });
+  emitDeclarations(join(root, 'tsconfig.adapter.json'), join(outdir, 'types'));
+}
+
+/** Runs the TypeScript compiler. @throws if it fails. */
+export function emitDeclarations(project: string, outdir: string): void {
   const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc');
-  execFileSync(process.execPath, [compiler, '-p', join(root, 'tsconfig.adapter.json'), '--outDir', join(outdir, 'types')], {
+  execFileSync(process.execPath, [compiler, '-p', project, '--outDir', outdir], {
     stdio: ['ignore', 'inherit', 'inherit'],
   });
 }

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BuildOptions, build, type LogLevel, type Metafile, type Plugin } from 'esbuild';
+import { build, type LogLevel, type Metafile, type Plugin } from 'esbuild';
+import { bundleOptions as options } from './bundle-options.ts';
 
 /** Folders under `functions/` that are deployed as Lambda functions. */
 export const entries = ['github-webhook', 'slack-interaction', 'cli-api', 'schedule', 'run-controller', 'line-worker', 'dead-letter'] as const;
@@ -19,26 +20,6 @@ export interface BundleResult {
 
 /** Packages left out of the bundle: native code, emulators and build tools. */
 const externalPackages = ['dynalite', 'fauxqs', 'classic-level', 'aws-cdk-lib', 'aws-cdk-lib/*', 'constructs', 'cdk-nag', 'esbuild'];
-
-/**
- * Each function is one file that includes the AWS SDK, which speeds up cold starts and pins versions. Identifiers are not minified, so stack
- * traces are readable without source maps. The banner defines `require` for CommonJS dependencies.
- */
-const options = {
-  bundle: true,
-  platform: 'node',
-  target: 'node24',
-  format: 'esm',
-  mainFields: ['module', 'main'],
-  banner: { js: "import { createRequire as lockkeeperRequire } from 'node:module'; const require = lockkeeperRequire(import.meta.url);" },
-  outExtension: { '.js': '.mjs' },
-  minifyWhitespace: true,
-  minifySyntax: true,
-  sourcemap: 'linked',
-  sourcesContent: false,
-  legalComments: 'none',
-  metafile: true,
-} as const satisfies BuildOptions;
 
 /** Resolves `lockkeeper/adapter` to the sources, so that custom adapters share our LockkeeperError class. */
 const alias = (root: string) => ({ 'lockkeeper/adapter': join(root, 'shared/adapters/kit.ts') });

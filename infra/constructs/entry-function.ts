@@ -7,9 +7,9 @@ import { Construct } from 'constructs';
 
 /**
  * `bundle` deploys `dist/functions/<entry>`. `none` uses a placeholder, for tests and for the local emulator, which loads the entry point
- * named in the function's metadata.
+ * named in the function's metadata. `directory` replaces `dist/functions`.
  */
-export type CodeSource = 'bundle' | 'none';
+export type CodeSource = 'bundle' | 'none' | { readonly directory: string };
 
 /** Metadata key under which a function names its entry point, `functions/<entry>/handler.ts`. */
 export const ENTRY_METADATA = 'lockkeeper:entry';
@@ -31,6 +31,8 @@ export interface EntryFunctionProps {
 /** Output directory of the function bundles. */
 export const bundles = join(import.meta.dirname, '../../dist/functions');
 
+export const bundlesOf = (code: Exclude<CodeSource, 'none'>): string => (code === 'bundle' ? bundles : code.directory);
+
 /** A Lambda function with its own least-privilege role and log group. */
 export class EntryFunction extends Construct {
   readonly function: LambdaFunction;
@@ -51,7 +53,7 @@ export class EntryFunction extends Construct {
       runtime: Runtime.NODEJS_24_X,
       architecture: Architecture.ARM_64,
       handler: 'index.handler',
-      code: props.code === 'bundle' ? Code.fromAsset(join(bundles, props.entry)) : Code.fromInline('exports.handler = async () => {};'),
+      code: props.code !== 'none' ? Code.fromAsset(join(bundlesOf(props.code), props.entry)) : Code.fromInline('exports.handler = async () => {};'),
       timeout: Duration.seconds(props.timeoutSeconds),
       memorySize: props.memoryMiB,
       role: this.role.withoutPolicyUpdates(),

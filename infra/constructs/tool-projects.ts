@@ -10,7 +10,7 @@ import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { bucketVariable, purposeVariable } from '../../shared/iac/jobs/job-environment.ts';
 import type { LockkeeperBucket } from './bucket.ts';
-import { bundles, type CodeSource } from './entry-function.ts';
+import { bundlesOf, type CodeSource } from './entry-function.ts';
 
 /** Metadata key under which a project names the program that its builds run. */
 export const PROGRAM_METADATA = 'lockkeeper:program';
@@ -49,7 +49,7 @@ export class LockkeeperToolProjects extends Construct {
 
   constructor(scope: Construct, id: string, props: ToolProjectsProps) {
     super(scope, id);
-    const program = props.code === 'bundle' ? new Asset(this, 'Program', { path: join(bundles, PROGRAM) }) : undefined;
+    const program = props.code !== 'none' ? new Asset(this, 'Program', { path: join(bundlesOf(props.code), PROGRAM) }) : undefined;
     this.plan = project(this, 'plan', props, program);
     this.apply = project(this, 'apply', props, program);
     forwardBuildEvents(this, props.control, [this.plan, this.apply]);

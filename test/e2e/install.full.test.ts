@@ -40,7 +40,7 @@ async function expectWorkingPackage(installed: string, bin: string): Promise<voi
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { exports: Record<string, string | Record<string, string>> };
   const exported = Object.values(exports).flatMap((target) => (typeof target === 'string' ? [target] : Object.values(target)));
   expect(files).toEqual(expect.arrayContaining(exported.map((path) => path.slice(2))));
-  expect(files.filter((name) => (name.startsWith('dist/adapter/types/') ? !name.endsWith('.d.ts') : /\.ts$|\.test\.|(^|\/)test\//.test(name)))).toEqual([]);
+  expect(files.filter((name) => (/^dist\/\w+\/types\//.test(name) ? !name.endsWith('.d.ts') : /\.ts$|\.test\.|(^|\/)test\//.test(name)))).toEqual([]);
 
   const user = caller(bin, 'env');
   onTestFinished(user.remove);

@@ -3,6 +3,7 @@ import { orAbsent } from '../../adapters/http/absent.ts';
 import type { CheckRun, Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { createOrFind } from './api.ts';
+import { githubSiteUrl } from './urls.ts';
 
 const written = z.object({ id: z.int(), status: z.string(), conclusion: z.string().nullish() });
 const listed = written.extend({ name: z.string(), external_id: z.string().nullish() });
@@ -52,9 +53,7 @@ function contentOf({ name, externalId, status, conclusion, title, summary, text,
 
 export const checkUrl = (apiUrl: string, repository: Repository, id: number): string => `${repositoryUrl(apiUrl, repository)}/runs/${id}`;
 
-/** Returns the repository's web URL. github.com has a separate API host, while Enterprise Server uses one host for both. */
+/** Returns the repository's web URL. */
 export function repositoryUrl(apiUrl: string, { owner, name }: Repository): string {
-  const { origin, hostname } = new URL(apiUrl);
-  const site = hostname === 'api.github.com' ? 'https://github.com' : origin;
-  return `${site}/${encodeURIComponent(owner)}/${encodeURIComponent(name)}`;
+  return `${githubSiteUrl(apiUrl)}/${encodeURIComponent(owner)}/${encodeURIComponent(name)}`;
 }

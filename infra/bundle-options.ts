@@ -1,0 +1,21 @@
+import type { BuildOptions } from 'esbuild';
+
+/**
+ * Each function is one file that includes the AWS SDK, which speeds up cold starts and pins versions. Identifiers are not minified, so stack
+ * traces are readable without source maps. The banner defines `require` for CommonJS dependencies.
+ */
+export const bundleOptions = {
+  bundle: true,
+  platform: 'node',
+  target: 'node24',
+  format: 'esm',
+  mainFields: ['module', 'main'],
+  banner: { js: "import { createRequire as lockkeeperRequire } from 'node:module'; const require = lockkeeperRequire(import.meta.url);" },
+  outExtension: { '.js': '.mjs' },
+  minifyWhitespace: true,
+  minifySyntax: true,
+  sourcemap: 'linked',
+  sourcesContent: false,
+  legalComments: 'none',
+  metafile: true,
+} as const satisfies BuildOptions;

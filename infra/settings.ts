@@ -1,0 +1,36 @@
+/** What the CDK app and `lockkeeper setup` must agree on. This file does not import the CDK. */
+import { LockkeeperError } from '../shared/errors/error.ts';
+
+const repository = '([\\w.-]+/([\\w.-]+|\\*)|\\d+|\\*)';
+export const repositoriesPattern = `^${repository}(\\s*,\\s*${repository})*$`;
+
+export const defaultStack = 'Lockkeeper';
+export const defaultSecretsPrefix = 'lockkeeper';
+
+const settings = {
+  stack: { pattern: /^[A-Za-z][A-Za-z0-9-]{0,63}$/, form: 'up to 64 letters, digits and hyphens, starting with a letter' },
+  secretsPrefix: { pattern: /^[A-Za-z0-9_-]{1,64}$/, form: 'up to 64 letters, digits, hyphens and underscores' },
+  repositories: { pattern: new RegExp(repositoriesPattern), form: 'a list of owner/name, owner/*, numeric ids or *' },
+};
+
+/** @param label how the user named the setting. @throws LockkeeperError USAGE for a value that AWS or the allow-list would reject. */
+export function checkSetting(name: keyof typeof settings, value: unknown, label: string = name): string {
+  const { pattern, form } = settings[name];
+  if (typeof value === 'string' && pattern.test(value)) return value;
+  throw new LockkeeperError({ code: 'USAGE', message: `Invalid option ${label}=${String(value)}: use ${form}.` });
+}
+
+/** The template and file list in `dist/setup.json`, with which `lockkeeper setup` deploys without the CDK. */
+export interface SetupPackage {
+  readonly template: {
+    readonly Resources: Readonly<Record<string, { readonly Type: string; readonly Properties?: Readonly<Record<string, unknown>> }>>;
+  };
+  /** Folders of `dist/functions`, by the S3 key of their zip file. */
+  readonly assets: Readonly<Record<string, string>>;
+}
+
+/** Values in the packaged template that `lockkeeper setup` replaces. */
+export const placeholders = { secretsPrefix: '__SECRETS_PREFIX__', githubApiUrl: '__GITHUB_API_URL__', codeBucket: 'lockkeeper-code-bucket-placeholder' };
+
+/** Marks the CloudFormation stacks whose template `lockkeeper setup` may replace. */
+export const setupDescription = 'Lockkeeper: release control plane, deployed by lockkeeper setup';
