@@ -1,6 +1,7 @@
 import { alreadyDecided, submitDecision, verdictPastTense } from '../../../shared/approvals/submit-decision.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Decision } from '../../../shared/model/approval/decision.ts';
+import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
 import { nextStepHint } from '../../../shared/store/approvals/closed-request.ts';
@@ -65,7 +66,7 @@ export async function recordOrFindDecision(
 }
 
 function conflictingDecisionError({ run, digest, decision }: PreviousDecision): LockkeeperError {
-  const state = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is in progress (${run.phase})`;
+  const state = run.phase === 'done' ? `which has ended as ${run.outcome}` : `which is ${phaseLabels[run.phase]}`;
   const message = `Plan ${digest.slice(0, 12)} is no longer awaiting approval: you ${verdictPastTense[decision.verdict]} it at ${formatUtc(decision.at)} in run ${run.id.slice(0, 12)}, ${state}.`;
   const hint = nextStepHint(run);
   return new LockkeeperError({ code: 'QUESTION_UNKNOWN', message, ...(hint === undefined ? {} : { hint }) });

@@ -2,6 +2,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { comparePlans } from '../../../shared/model/approval/compare-plans.ts';
 import { isWrite } from '../../../shared/model/approval/effect.ts';
 import { effectsDigest } from '../../../shared/model/approval/plan-document.ts';
+import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import { comparisonText, planText } from '../../../shared/render/terminal/plan-text.ts';
 import { shortDigest } from '../../../shared/render/text/approval-text.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
@@ -90,7 +91,7 @@ async function describeClosedRequests({ table }: View['store'], { digest, questi
       const [run, decisions] = await Promise.all([readRun(table, id), readDecisions(table, { digest, run: id, q })]);
       const verdicts = decisions.map(({ verdict, person }) => `${verbs[verdict]} by ${plain(person.name)}`);
       const isLast = run?.question?.q === q;
-      const state = run === undefined ? [] : isLast ? [`its run is ${run.outcome ?? run.phase}`] : ['its run requested approval again'];
+      const state = run === undefined ? [] : isLast ? [`its run is ${run.outcome ?? phaseLabels[run.phase]}`] : ['its run requested approval again'];
       return [`${id}#${q}`, [verdicts.join(', ') || 'closed', ...state].join('; ')];
     }),
   );

@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { phaseLabels } from '../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
@@ -13,7 +14,7 @@ export async function loadRunReport(
 ): Promise<RunReport> {
   const { objects } = store;
   const stored = run.report === undefined ? undefined : await objects.get(run.report);
-  if (!stored) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${run.id} has no report: it is ${run.phase}.` });
+  if (!stored) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${run.id} has no report: it is ${phaseLabels[run.phase]}.` });
   const report = parseReport(stored.body, run.id);
   if (!run.question || report.status !== 'awaiting') return report;
   // Read the freeze directly, because the run's copy lags when a freeze starts or ends.

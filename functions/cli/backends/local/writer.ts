@@ -4,6 +4,7 @@ import { submitDecision } from '../../../../shared/approvals/submit-decision.ts'
 import { withdrawDecisionByDigest } from '../../../../shared/approvals/withdraw-decision.ts';
 import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
+import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { isCancelled } from '../../../../shared/model/run/run.ts';
@@ -73,7 +74,7 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
         if (await findActiveFreeze(store(), run)) continue;
         // If another process serves the state, it stops as soon as no command is waiting.
         const ended = await followRun(sessions, run.id, polling, run.question?.q);
-        note(`Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? ended.phase}.`);
+        note(`Run ${run.id.slice(0, 12)}, which the freeze had blocked, is now ${ended.outcome ?? phaseLabels[ended.phase]}.`);
         resumed.push(await loadRunReport(store(), ended));
       }
       return { current, resumed };

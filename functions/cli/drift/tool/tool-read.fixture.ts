@@ -24,10 +24,10 @@ export function fakeToolRead(line: Pick<StackLine, 'tool'> & Partial<StackLine>,
     scratch: '/nowhere/scratch',
     environment: {},
     call: async (args, variables = {}, program = line.tool) => {
-      const said = [program, ...args].join(' ');
-      calls.push({ line: said, variables });
-      const found = responses.find(([words]) => said.startsWith(words));
-      if (found === undefined) throw new Error(`nothing is played for ${said}`);
+      const command = [program, ...args].join(' ');
+      calls.push({ line: command, variables });
+      const found = responses.find(([words]) => command.startsWith(words));
+      if (found === undefined) throw new Error(`no fake response for ${command}`);
       return found[1];
     },
     ...more,
