@@ -73,6 +73,7 @@ export async function createWorkerPorts(environment: Environment, logging?: Logg
     ...simulatedApis(environment),
     ...behindProxy(environment),
     redact: base.redactor.mask,
+    registerSecret: base.redactor.register,
     clock: systemClock,
     random: Math.random,
     timeoutMs: base.timing.httpTimeout,

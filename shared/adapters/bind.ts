@@ -1,8 +1,9 @@
 import { LockkeeperError } from '../errors/error.ts';
 import type { Binding, BindOp } from '../model/op/bind.ts';
-import type { Connection, CredentialSpec } from '../model/op/call.ts';
+import type { Connection, CredentialSpec, ProviderHttp } from '../model/op/call.ts';
 import type { Op } from '../model/op/op.ts';
 import type { Clock } from '../ports/clock.ts';
+import { withAccessToken } from './http/access-token.ts';
 import { providerHttp } from './http/client.ts';
 import { requireCredential } from './http/credential.ts';
 import { publicFetch } from './http/public-fetch.ts';
@@ -15,6 +16,8 @@ export interface HttpSettings {
   readonly simulatedApis?: string | undefined;
   /** Masks every value the run knows, credentials included. */
   readonly redact: (text: string) => string;
+  /** Adds a value obtained at run time, such as an access token, to what `redact` masks. */
+  readonly registerSecret?: (value: string) => void;
   readonly clock: Clock;
   readonly timeoutMs?: number;
   readonly retries?: number;
@@ -36,22 +39,26 @@ export function opBinder(settings: HttpSettings): BindOp {
   return (op, binding) => {
     validateProviderBlock(op, binding);
     const [credential] = [...op.credentials, ...(op.credentialsFor?.(binding.provider) ?? [])];
-    const { clock, baseUrls, simulatedApis, publicFetch: fetchPublic = sharedPublicFetch, ...http } = settings;
+    const { clock, baseUrls, simulatedApis, registerSecret = () => {}, publicFetch: fetchPublic = sharedPublicFetch, ...http } = settings;
     const credentialOf = (spec: CredentialSpec) => requireCredential(spec, binding.credentials, binding.line);
-    const { baseUrl, headers } = op.connection?.(binding.provider, credentialOf) ?? defaultConnection(op, { baseUrls, simulatedApis }, credentialOf);
-    return {
-      http: providerHttp({
+    const { baseUrl, headers, token } = op.connection?.(binding.provider, credentialOf) ?? defaultConnection(op, { baseUrls, simulatedApis }, credentialOf);
+    const clientFor = (url: string, authorize: Connection['headers']): ProviderHttp =>
+      providerHttp({
         ...http,
         adapter: op.adapter,
-        ...(op.connection ? userDefinedTarget(baseUrl, simulatedApis, settings.fetch ?? fetchPublic) : { baseUrl }),
-        authorize: simulatedApis === undefined || op.connection ? headers : { ...headers, ...simulatedPush(binding) },
+        ...(op.connection ? userDefinedTarget(url, simulatedApis, settings.fetch ?? fetchPublic) : { baseUrl: url }),
+        authorize: simulatedApis === undefined || op.connection ? authorize : { ...authorize, ...simulatedPush(binding) },
         credential,
         guard: binding.guard,
         clock,
-      }),
+      });
+    const api = clientFor(baseUrl, headers);
+    const now = (): number => clock.now();
+    return {
+      http: token ? withAccessToken(api, { request: token, endpoint: clientFor(token.url, {}), registerSecret, now }) : api,
       provider: binding.provider,
       context: binding.context,
-      now: () => clock.now(),
+      now,
     };
   };
 }

@@ -39,7 +39,7 @@ export function authorizeLines(
       ...deniedSecrets(line, lists),
       ...deniedCredentials(variablesOf(line), line, lists),
       ...deniedBlock(line, lists),
-      ...deniedHost(line, lists),
+      ...deniedHosts(line, lists),
       ...(isStack(line) ? deniedTool(lists) : []),
     ].map((why): Problem => {
       return { code: 'POLICY_DENIED', message: `line ${quoted(line.id)}: ${why}`, details: { line: line.id, environment } };
@@ -113,10 +113,12 @@ function deniedBlock({ adapter, provider }: ActiveLine, { environment, called, p
   return [`the provider block of ${quoted(adapter)} may not be used in ${quoted(environment)}: it must match ${blocks}; see ${called('providers')}`];
 }
 
-function deniedHost(line: ActiveLine, { environment, called, httpHosts }: AllowLists): readonly string[] {
+function deniedHosts(line: ActiveLine, lists: AllowLists): readonly string[] {
   const callsHttp = line.adapter === 'http' || (line.adapter === 'manual' && apiNameOf(line.params) !== undefined);
-  if (!callsHttp) return [];
-  const host = hostOf(line);
+  return callsHttp ? [...new Set(hostsOf(line))].flatMap((host) => deniedHost(host, lists)) : [];
+}
+
+function deniedHost(host: string | undefined, { environment, called, httpHosts }: AllowLists): readonly string[] {
   if (host === undefined) return ['the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`'];
   const kind = blockedHostKind(host);
   if (kind !== undefined) return [`the host ${quoted(host)} is not a public address (${kind}): no policy can allow it`];
@@ -135,17 +137,21 @@ export function blockMatches(value: unknown, expected: unknown): boolean {
   return isPlainMap(value) && Object.entries(expected).every(([key, inside]) => Object.hasOwn(value, key) && blockMatches(value[key], inside));
 }
 
-/**
- * Returns the host called by an `http` line or a manual step's `verify`, in lower case and with any non-default port. Undefined if the plan
- * alone does not determine it.
- */
-function hostOf({ params, provider }: ActiveLine): string | undefined {
+/** Returns the hosts of the line's API and its OAuth2 token endpoint. A host is undefined if the plan alone does not determine it. */
+function hostsOf({ params, provider }: ActiveLine): readonly (string | undefined)[] {
   const api = apiNameOf(params);
   const block = typeof api === 'string' && Object.hasOwn(provider, api) ? provider[api] : undefined;
-  if (!isPlainMap(block) || block['base_url_env'] !== undefined) return undefined;
-  const address = block['base_url'];
-  if (typeof address !== 'string' || !URL.canParse(address)) return undefined;
-  const { protocol, host } = new URL(address);
+  if (!isPlainMap(block) || block['base_url_env'] !== undefined) return [undefined];
+  const host = hostOf(block['base_url']);
+  const oauth = isPlainMap(block['auth']) ? block['auth']['oauth2_client_credentials'] : undefined;
+  if (!isPlainMap(oauth)) return [host];
+  return [host, oauth['token_url_env'] === undefined ? hostOf(oauth['token_url'], String(block['base_url'])) : undefined];
+}
+
+/** Returns the host in lower case, with any non-default port. */
+function hostOf(address: unknown, base?: string): string | undefined {
+  if (typeof address !== 'string' || !URL.canParse(address, base)) return undefined;
+  const { protocol, host } = new URL(address, base);
   return (protocol === 'https:' || protocol === 'http:') && host !== '' ? host : undefined;
 }
 

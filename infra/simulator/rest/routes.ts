@@ -7,7 +7,7 @@
  * - R4 DELETE returns 204, or a configurable status if already deleted. Not verified.
  * - R5 A repeated `Idempotency-Key` returns the original object. Not verified.
  * - R6 New objects are `provisioning`, then `ready` or `failed`. Fields can be write-only or returned once. Not verified.
- * - R7 Bodies are JSON or forms. Any bearer, basic or `X-…-Key` credential is accepted. Not verified.
+ * - R7 Bodies are JSON or forms. Any `Authorization` or `X-…-Key` credential is accepted. Not verified.
  */
 
 import type { SimContext } from '../state/world.ts';
@@ -15,18 +15,21 @@ import type { Json, SimRequest, SimResponse } from '../wire/message.ts';
 import { numberOf, objectOf } from '../wire/message.ts';
 import type { Routes } from '../wire/router.ts';
 import { formBody } from './form.ts';
+import { issueToken, isTokenRequest } from './oauth.ts';
 import { add, mergePatch, objectAt, objectsIn, put, shape, wasThere } from './objects.ts';
 
 export const restError = (status: number, message: string, code = 'error'): SimResponse => ({ status, body: { error: { code, message } } });
 
-export function refuseRest({ headers }: SimRequest): SimResponse | undefined {
+export function refuseRest(request: SimRequest): SimResponse | undefined {
+  if (isTokenRequest(request)) return undefined;
+  const { headers } = request;
   const keyed = Object.entries(headers).some(([name, value]) => /^x-.*key$/.test(name) && value !== '');
-  return keyed || /^(bearer|basic) \S+$/i.test(headers['authorization'] ?? '') ? undefined : restError(401, 'no credential', 'unauthorized');
+  return keyed || /^[\w-]+ \S+$/.test(headers['authorization'] ?? '') ? undefined : restError(401, 'no credential', 'unauthorized');
 }
 
 export const restRoutes: Routes<SimContext> = {
   'GET /:path+': read,
-  'POST /:path+': create,
+  'POST /:path+': (request, context) => (isTokenRequest(request) ? issueToken(request) : create(request, context)),
   'PUT /:path+': replace,
   'PATCH /:path+': merge,
   'DELETE /:path+': remove,

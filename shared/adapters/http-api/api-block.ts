@@ -4,55 +4,20 @@ import { didYouMean } from '../../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../../errors/quoted.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 import type { Connection, CredentialSpec } from '../../model/op/call.ts';
-
-const matching = (pattern: RegExp, error: string) => z.string().regex(pattern, { error, abort: true });
-
-const variable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name, such as `UNLEASH_TOKEN`');
-const credentialVariable = matching(/^[A-Za-z_][A-Za-z0-9_]*$/, 'expected a variable name such as `UNLEASH_TOKEN`, not the credential itself').refine(
-  (name) => /(TOKEN|SECRET|PASSWORD|PASSWD|_KEY|APIKEY)$/i.test(name),
-  'a credential variable name must end with `TOKEN`, `SECRET`, `PASSWORD`, `PASSWD`, `_KEY` or `APIKEY`',
-);
-
-/** Headers that the HTTP client sets or that control the connection. */
-const reservedHeaders =
-  /^(accept|accept-encoding|connection|content-length|content-type|cookie|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade|user-agent)$/i;
-const headerName = matching(/^[A-Za-z0-9!#$%&'*+.^_|~-]+$/, 'expected a header name, such as `X-Api-Key`').refine(
-  (name) => !reservedHeaders.test(name) && !/^proxy-/i.test(name),
-  'this header is reserved by Lockkeeper: remove it',
-);
-const plainHeader = headerName.refine(
-  (name) => !/(authorization|token|secret|password|api-?key)$/i.test(name),
-  'this header carries a credential: configure it under `auth` instead',
-);
-
-const auth = z
-  .union([
-    z.strictObject({ bearer_env: credentialVariable }),
-    z.strictObject({ header: headerName, value_env: credentialVariable }),
-    z.strictObject({ basic: z.strictObject({ user_env: variable, password_env: credentialVariable }) }),
-  ])
-  .meta({
-    description:
-      'Authentication, given as variable names: `{ bearer_env }`, `{ header, value_env }` or `{ basic: { user_env, password_env } }`. Default: none.',
-  });
-
-const address = z.string().refine(isAddress, 'expected an http or https URL without a user, query or fragment, such as `https://api.example.com/v1`');
-
-function isAddress(text: string): boolean {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  return (url?.protocol === 'https:' || url?.protocol === 'http:') && url.username === '' && url.password === '' && !/[?#@]/.test(text);
-}
+import { auth, authHeaders, credentialVariables, oauthOf, tokenRequest, withAbsoluteUrls } from './auth.ts';
+import { address, matching, plainHeader, urlVariable } from './block-values.ts';
 
 export const apiBlock = z
   .strictObject({
     base_url: address.meta({ description: 'Base URL for all request paths.' }),
-    base_url_env: matching(/^[A-Za-z_][A-Za-z0-9_]*_URL$/, 'expected a variable name ending in `_URL`')
-      .optional()
-      .meta({ description: 'Environment variable that overrides `base_url` when set. The same policy checks apply.' }),
+    base_url_env: urlVariable.optional().meta({ description: 'Environment variable that overrides `base_url` when set. The same policy checks apply.' }),
     account: z.string().min(1).optional().meta({ description: 'Account or project, if one URL serves several. Part of each resource’s identity.' }),
     auth: auth.optional(),
     headers: z.record(plainHeader, z.string()).optional().meta({ description: 'Extra headers for every request. Must not contain secrets.' }),
     encoding: z.enum(['json', 'form']).optional().meta({ description: 'Request body encoding. Responses must be JSON. Default: `json`.' }),
+    media_type: matching(/^application\/[\w.+-]*json(;[\x20-\x7e]+)?$/, 'expected a JSON media type, such as `application/vnd.api+json`')
+      .optional()
+      .meta({ description: 'Sent as `Accept`, and as the `Content-Type` of JSON bodies. Default: `application/json`.' }),
     production: z.boolean().optional().meta({ description: 'Treats every line that uses this API as writing to `production`, in any environment.' }),
   })
   .refine((block) => block.auth === undefined || !/^http:/i.test(block.base_url), {
@@ -69,7 +34,7 @@ export const provider = z.record(
 );
 
 /**
- * Narrows the provider block to the line's API and resolves its base URL.
+ * Narrows the provider block to the line's API and applies its URL overrides.
  * @throws LockkeeperError PLAN_INVALID if the API is unknown or the URL override is invalid.
  */
 export function providerFor(
@@ -80,12 +45,21 @@ export function providerFor(
 ): ProviderBlock {
   const found = typeof api === 'string' && Object.hasOwn(blocks, api) ? blocks[api] : undefined;
   if (typeof api !== 'string' || !isPlainMap(found)) throw unknownApi(adapter, String(api), Object.keys(blocks));
-  const { base_url_env: name, ...block } = found as ProviderBlock;
-  const replaced = typeof name === 'string' ? variableOf(name) : undefined;
-  if (replaced === undefined || replaced === '') return { [api]: block };
-  if (apiBlock.safeParse({ ...block, base_url: replaced }).success) return { [api]: { ...block, base_url: replaced } };
-  const message = `provider block ${quoted(`${adapter}.${api}`)}: the value of ${quoted(String(name))} is not a valid \`base_url\``;
-  throw new LockkeeperError({ code: 'PLAN_INVALID', message, details: { api } });
+  const override = (block: ProviderBlock, name: unknown, key: string, withUrl: (url: string) => object): ProviderBlock => {
+    const url = typeof name === 'string' ? variableOf(name) : undefined;
+    if (url === undefined || url === '') return block;
+    const changed = { ...block, ...withUrl(url) };
+    if (apiBlock.safeParse(changed).success) return changed;
+    const message = `provider block ${quoted(`${adapter}.${api}`)}: the value of ${quoted(String(name))} is not a valid ${quoted(key)}`;
+    throw new LockkeeperError({ code: 'PLAN_INVALID', message, details: { api } });
+  };
+  const { base_url_env: baseVariable, ...written } = found as ProviderBlock;
+  const block = override(written, baseVariable, 'base_url', (base_url) => ({ base_url }));
+  const oauth = oauthOf(auth.safeParse(written['auth']).data);
+  if (oauth === undefined) return { [api]: block };
+  const { token_url_env: tokenVariable, ...client } = withAbsoluteUrls(oauth, String(written['base_url']));
+  const withTokenUrl = (token_url: string): object => ({ auth: { oauth2_client_credentials: { ...client, token_url } } });
+  return { [api]: override({ ...block, ...withTokenUrl(client.token_url) }, tokenVariable, 'token_url', withTokenUrl) };
 }
 
 function unknownApi(adapter: string, api: string, known: readonly string[]): LockkeeperError {
@@ -121,27 +95,21 @@ export function writesEnvironment(narrowed: Params | ProviderBlock): string | un
 export function credentialsFor(narrowed: ProviderBlock): readonly CredentialSpec[] {
   return Object.values(narrowed).flatMap((block) => {
     const parsed = apiBlock.safeParse(block);
-    return parsed.success ? variablesOf(parsed.data.auth).map((variable) => ({ variable })) : [];
+    return parsed.success ? credentialVariables(parsed.data.auth).map((variable) => ({ variable })) : [];
   });
-}
-
-function variablesOf(auth: ApiBlock['auth']): readonly string[] {
-  if (auth === undefined) return [];
-  if ('bearer_env' in auth) return [auth.bearer_env];
-  if ('value_env' in auth) return [auth.value_env];
-  return [auth.basic.user_env, auth.basic.password_env];
 }
 
 /** Returns the base URL and headers, including authentication, for the line's API. */
 export function connection(narrowed: ProviderBlock, credential: (spec: CredentialSpec) => string): Connection {
   const block = apiOf(narrowed);
-  return { baseUrl: baseOf(block), headers: { ...block.headers, ...authHeaders(block.auth, (variable) => credential({ variable })) } };
-}
-
-function authHeaders(auth: ApiBlock['auth'], value: (variable: string) => string): Record<string, string> {
-  if (auth === undefined) return {};
-  if ('bearer_env' in auth) return { authorization: `Bearer ${value(auth.bearer_env)}` };
-  if ('value_env' in auth) return { [auth.header]: value(auth.value_env) };
-  const { user_env, password_env } = auth.basic;
-  return { authorization: `Basic ${Buffer.from(`${value(user_env)}:${value(password_env)}`, 'utf8').toString('base64')}` };
+  const value = (variable: string): string => credential({ variable });
+  const oauth = oauthOf(block.auth);
+  // Only the lowercase name replaces the client's default.
+  const extra = Object.entries(block.headers ?? {}).map(([name, text]) => [name.replace(/^accept$/i, 'accept'), text]);
+  return {
+    // A GraphQL endpoint may need its trailing slash.
+    baseUrl: new URL(block.base_url).href,
+    headers: { ...(block.media_type ? { accept: block.media_type } : {}), ...Object.fromEntries(extra), ...authHeaders(block.auth, value) },
+    ...(oauth ? { token: tokenRequest(withAbsoluteUrls(oauth, block.base_url), value) } : {}),
+  };
 }

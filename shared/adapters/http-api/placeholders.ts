@@ -48,3 +48,12 @@ export function identityValue(value: Value, name: string): Scalar {
   keyText({ [name]: value }, name);
   return value.kind === 'known' ? value.value : '';
 }
+
+/** Substitutes placeholders in the strings of a JSON value. A string that is exactly one placeholder takes the value's type. */
+export function expandJson(json: unknown, values: Readonly<Record<string, Scalar>>): unknown {
+  if (Array.isArray(json)) return json.map((item) => expandJson(item, values));
+  if (typeof json === 'object' && json !== null) return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, expandJson(item, values)]));
+  if (typeof json !== 'string') return json;
+  const whole = Object.entries(values).find(([name]) => json === `{${name}}`);
+  return whole ? whole[1] : json.replaceAll(placeholder, (text, name: string) => (Object.hasOwn(values, name) ? String(values[name]) : text));
+}

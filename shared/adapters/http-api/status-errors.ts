@@ -11,7 +11,7 @@ export async function orGone<T>(response: Promise<T>, gone: readonly number[]): 
 }
 
 const isGone = (thrown: unknown, gone: readonly number[]): boolean =>
-  thrown instanceof LockkeeperError && (thrown.code === 'PROVIDER_NOT_FOUND' || gone.includes(Number(thrown.problem.details?.['status'])));
+  thrown instanceof LockkeeperError && (thrown.code === 'PROVIDER_NOT_FOUND' || gone.includes(statusOf(thrown)));
 
 /** Converts a conflict or one of the `exists` statuses to PROVIDER_CONFLICT with `details.exists`, meaning that this request did not create the object. */
 export async function orExists<T>(create: Promise<T>, exists: readonly number[]): Promise<T> {
@@ -19,8 +19,11 @@ export async function orExists<T>(create: Promise<T>, exists: readonly number[])
     return await create;
   } catch (thrown) {
     if (!(thrown instanceof LockkeeperError)) throw thrown;
-    const refused = thrown.code === 'PROVIDER_CONFLICT' || exists.includes(Number(thrown.problem.details?.['status']));
+    const refused = thrown.code === 'PROVIDER_CONFLICT' || exists.includes(statusOf(thrown));
     if (!refused) throw thrown;
     throw new LockkeeperError({ ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } }, { cause: thrown });
   }
 }
+
+/** The HTTP status of a failed request, or NaN. */
+export const statusOf = (thrown: unknown): number => (thrown instanceof LockkeeperError ? Number(thrown.problem.details?.['status']) : Number.NaN);

@@ -54,32 +54,36 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
   };
 
   const attemptOnce = async <T>(request: ProviderRequest<T>): Promise<Attempt> => {
-    if (request.method !== 'GET') await guard.beforeWrite(timeoutMs);
-    return exchange(
+    if (!(request.readOnly ?? request.method === 'GET')) await guard.beforeWrite(timeoutMs);
+    const attempt = await exchange(
       buildUrl(options.baseUrl, request.path, request.query),
       { method: request.method, headers: { ...options.authorize, ...request.headers }, ...encodeBody(request) },
       (options.deadline ?? AbortSignal.timeout)(timeoutMs),
       options.fetch ?? fetch,
     );
+    if (attempt.kind !== 'answered' || attempt.status > 299) return attempt;
+    const error = request.embeddedError?.(attempt.text);
+    return error ? { ...attempt, ...error, embedded: true } : attempt;
   };
 
   const failure = (request: ProviderRequest<unknown>, code: Code, description: string, details: Record<string, unknown> = {}): LockkeeperError => {
     const path = redact(request.path);
     return new LockkeeperError({
       code,
-      message: `${adapter}: ${request.method} ${path} ${description}`,
+      message: `${adapter}: ${request.method} ${path || redact(options.baseUrl)} ${description}`,
       details: { adapter, method: request.method, path, ...details },
     });
   };
 
-  const statusError = (request: ProviderRequest<unknown>, status: number, body: string): LockkeeperError => {
+  const statusError = (request: ProviderRequest<unknown>, { status, text: body, embedded }: Extract<Attempt, { kind: 'answered' }>): LockkeeperError => {
     const { code, exists } = classify(status, body);
     const text = sentence(errorText(body, redact));
     const credential = code === 'PROVIDER_AUTH' && options.credential ? ` Check ${options.credential.variable}. ${credentialHint(options.credential)}` : '';
     const redirected = status < 400 ? ' (redirects are not followed)' : '';
-    return failure(request, code, `returned ${status}${redirected}${text === '' ? '.' : `: ${text}`}${credential}`, {
+    return failure(request, code, `returned ${embedded ? 'an error' : `${status}${redirected}`}${text === '' ? '.' : `: ${text}`}${credential}`, {
       status,
       ...(exists ? { exists } : {}),
+      ...(embedded ? { embedded } : {}),
     });
   };
 
@@ -104,7 +108,8 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
     if (attempt.kind !== 'answered') throw errorOf(request, attempt);
     const asksToRetry = attempt.status === 503 && attempt.retryAfter !== null && isIdempotent(request);
     if (isBusy(attempt.status, attempt.text) || asksToRetry) throw stillBusy(request, attempt.status, attempt.text);
-    if (attempt.status < 200 || attempt.status > 299) throw statusError(request, attempt.status, attempt.text);
+    if (attempt.status < 200 || attempt.status > 299 || attempt.embedded) throw statusError(request, attempt);
+    request.onHeaders?.(attempt.headers);
     const answer = parseResponse(attempt.text, request.answer);
     if (answer.ok) return answer.value;
     throw failure(request, 'PROVIDER_RESPONSE', `returned an invalid response: ${errorText(answer.wrong, redact)}.`, { status: attempt.status });
@@ -130,7 +135,8 @@ export function providerHttp(options: ProviderHttpOptions): ProviderHttp {
   };
 }
 
-const isIdempotent = ({ idempotent, method }: ProviderRequest<unknown>): boolean => idempotent ?? (method !== 'POST' && method !== 'PATCH');
+const isIdempotent = ({ idempotent, readOnly, method }: ProviderRequest<unknown>): boolean =>
+  idempotent ?? (readOnly === true || (method !== 'POST' && method !== 'PATCH'));
 
 /** Adds a final period so that a hint can follow. */
 const sentence = (text: string): string => (text === '' || /[.!?…)]$/.test(text) ? text : `${text}.`);

@@ -22,9 +22,16 @@ export async function readBody(response: Response, limit = maxResponseBytes): Pr
   return text + decoder.decode();
 }
 
-/** The outcome of sending a request once. */
+/** The outcome of sending a request once. With `embedded`, `status` and `text` describe an error found in a 2xx response. */
 export type Attempt =
-  | { readonly kind: 'answered'; readonly status: number; readonly retryAfter: string | null; readonly text: string }
+  | {
+      readonly kind: 'answered';
+      readonly status: number;
+      readonly retryAfter: string | null;
+      readonly text: string;
+      readonly headers: Headers;
+      readonly embedded?: true;
+    }
   | { readonly kind: 'timed-out' }
   | { readonly kind: 'too-large' }
   /** A network failure. `why` is the system error code, such as ECONNRESET. */
@@ -54,7 +61,13 @@ export async function exchange(url: URL, request: OutgoingRequest, deadline: Abo
       redirect: 'manual',
       signal: deadline,
     });
-    return { kind: 'answered', status: response.status, retryAfter: response.headers.get('retry-after'), text: await readBody(response) };
+    return {
+      kind: 'answered',
+      status: response.status,
+      retryAfter: response.headers.get('retry-after'),
+      headers: response.headers,
+      text: await readBody(response),
+    };
   } catch (thrown) {
     if (deadline.aborted) return { kind: 'timed-out' };
     if (thrown instanceof LockkeeperError) throw thrown;
@@ -74,7 +87,7 @@ type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** Appends the path and query to the base URL, preserving its path. Omits undefined query values. */
 export function buildUrl(baseUrl: string, path: string, query: Query = {}): URL {
-  const url = new URL(baseUrl.replace(/\/+$/, '') + path);
+  const url = new URL(path === '' ? baseUrl : baseUrl.replace(/\/+$/, '') + path);
   for (const [name, value] of Object.entries(query)) {
     if (value !== undefined) url.searchParams.set(name, String(value));
   }

@@ -4,6 +4,8 @@ export interface Page<T> {
   readonly items: readonly T[];
   /** Where the next page starts; absent on the last one. */
   readonly next?: string | undefined;
+  /** The provider says that more pages follow, so an empty page does not end the list. */
+  readonly more?: boolean;
 }
 
 const maxPages = 1_000;
@@ -21,7 +23,7 @@ export async function fetchAllPages<T>(list: string, idOf: (item: T) => string, 
     const page = await fetchPage(cursor);
     const known = items.size;
     for (const item of page.items) if (!items.has(idOf(item))) items.set(idOf(item), item);
-    if (page.next === undefined || items.size === known || cursors.has(page.next)) return [...items.values()];
+    if (page.next === undefined || (items.size === known && !page.more) || cursors.has(page.next)) return [...items.values()];
     cursors.add(page.next);
     cursor = page.next;
   }

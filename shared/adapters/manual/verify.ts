@@ -8,7 +8,7 @@ import { fromForm, scalar, templateText } from '../../plan/value-forms.ts';
 import { connection, providerFor } from '../http-api/api-block.ts';
 import { expandPath } from '../http-api/placeholders.ts';
 import { valueAt } from '../http-api/pointer.ts';
-import { fieldName, path as requestPath } from '../http-api/resource/params.ts';
+import { fieldName, path as requestPath } from '../http-api/request-params.ts';
 import { orGone } from '../http-api/status-errors.ts';
 import { known } from '../params/param.ts';
 

@@ -1,10 +1,12 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { listed } from '../../errors/quoted.ts';
 import { sha256 } from '../../json/sha256.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { ActionOp, StoredRequest } from '../../model/op/kinds.ts';
-import type { ResourceChange } from '../../model/op/resource.ts';
+import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { ApplyContext, InspectContext } from '../inspect/context.ts';
@@ -22,6 +24,8 @@ export interface ActionEvaluation {
   /** Fingerprint of the current trigger. */
   readonly trigger: Fingerprint;
   readonly undo: StoredRequest | undefined;
+  /** The outputs recorded for the current trigger. */
+  readonly outputs: Outputs;
   readonly is: 'sent' | 'due';
 }
 
@@ -37,7 +41,30 @@ export async function evaluateAction(job: InspectContext, action: ActionOp): Pro
   const found = await findOneTimeEntry(job, identity);
   const trigger = fingerprint(ports.keys.fingerprint, change.hash as string);
   const sent = found.entry?.fingerprint !== undefined && compareFingerprints(found.entry.fingerprint, trigger) !== 'different';
-  return { change, identity, ...found, trigger, undo: action.undo(params), is: sent ? 'sent' : 'due' };
+  const outputs = (sent && found.entry?.action?.outputs) || {};
+  return { change, identity, ...found, trigger, outputs, undo: undoOf(job, action, outputs, found.entry), is: sent ? 'sent' : 'due' };
+}
+
+/** Keeps the recorded undo request if the line's own cannot be built for lack of an output. */
+function undoOf(job: InspectContext, action: ActionOp, outputs: Outputs, entry: Entry | undefined): StoredRequest | undefined {
+  const isIncomplete = job.params['undo'] !== undefined && missingOutputs(job, outputs).length > 0;
+  return action.undo(job.params, outputs) ?? (isIncomplete ? entry?.action?.undo : undefined);
+}
+
+const missingOutputs = ({ op, line }: InspectContext, outputs: Outputs): string[] =>
+  Object.keys(declaredOutputs(op, line.spec.params)).filter((name) => !Object.hasOwn(outputs, name));
+
+const withoutSecrets = ({ ports }: InspectContext, outputs: Outputs): Outputs =>
+  Object.fromEntries(Object.entries(outputs).filter(([, value]) => !ports.redactor.contains(String(value))));
+
+/** The outputs of a sent action. One that was not recorded will never arrive, so lines that need it must not wait. */
+export function actionOutputs(job: InspectContext, recorded: Outputs): Pick<LineResult, 'outputs' | 'externalFailed' | 'warnings'> {
+  const outputs = withoutSecrets(job, recorded);
+  const missing = missingOutputs(job, outputs);
+  if (missing.length === 0) return { outputs };
+  const message = `Line \`${job.line.spec.id}\` has no recorded value for ${listed(missing)}: the output was added after the request was sent, contained a secret, or the response had an \`ok_status\`. Change \`trigger\` to send the request again.`;
+  const problem = { code: 'OUTPUT_UNAVAILABLE', message } as const;
+  return { outputs, externalFailed: problem, warnings: [problem] };
 }
 
 /**
@@ -51,14 +78,16 @@ export async function applyAction(job: ApplyContext, action: ActionOp): Promise<
   const { approved } = job.line.spec;
   if (evaluation.is === 'sent') {
     await refreshEntry(job, evaluation);
-    return { status: 'unchanged', changes: [{ key, label, kind: 'unchanged', fields: [] }], outputs: {} };
+    return { status: 'unchanged', changes: [{ key, label, kind: 'unchanged', fields: [] }], ...actionOutputs(job, evaluation.outputs) };
   }
   if (approved && (problem || !areEffectsApproved([effectOf(job, evaluation.change, 'run')], approved, givenOutputs(job)))) return 'moved';
   if (problem) return { status: 'blocked', changes: [], outputs: {}, problem };
   refuseSecretUndo(job, evaluation.undo);
-  await action.send(job.params, job.call, idempotencyKey(job, evaluation));
-  await record(job, evaluation);
-  return { status: 'applied', changes: shownChanges([evaluation]), outputs: {} };
+  const outputs = withoutSecrets(job, (await action.send(job.params, job.call, idempotencyKey(job, evaluation))) ?? {});
+  const undo = undoOf(job, action, outputs, evaluation.entry);
+  refuseSecretUndo(job, undo);
+  await record(job, { ...evaluation, outputs, undo });
+  return { status: 'applied', changes: shownChanges([evaluation]), ...actionOutputs(job, outputs) };
 }
 
 /**
@@ -92,8 +121,8 @@ async function refreshEntry(job: ApplyContext, evaluation: ActionEvaluation): Pr
 
 async function save(job: ApplyContext, evaluation: ActionEvaluation, ran: Pick<NonNullable<Entry['action']>, 'at' | 'run'>): Promise<void> {
   const { ports, scope, tenure, run } = job;
-  const { identity, change, trigger, undo, entry, from } = evaluation;
-  const action = { at: ran.at, run: ran.run, ...(undo ? { undo } : {}) };
+  const { identity, change, trigger, undo, outputs, entry, from } = evaluation;
+  const action = { at: ran.at, run: ran.run, ...(undo ? { undo } : {}), ...(Object.keys(outputs).length > 0 ? { outputs } : {}) };
   const updated = buildOneTimeEntry(job, { identity, label: change.label, fingerprint: trigger, before: entry, action });
   await recordOneTimeEntry({ writer: ports, scope, tenure, run: run.id }, job.ledger, updated, from);
 }

@@ -2,7 +2,7 @@ import type { ActionOp, ManualOp } from '../../model/op/kinds.ts';
 import type { ResourceChange } from '../../model/op/resource.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
-import { evaluateAction } from '../apply/action.ts';
+import { actionOutputs, evaluateAction } from '../apply/action.ts';
 import { evaluateStep, todoOf } from '../apply/manual-step.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { effectOf } from '../inspect/effects.ts';
@@ -22,7 +22,7 @@ export async function planAction(job: InspectContext, action: ActionOp): Promise
   const evaluation = await evaluateAction(job, action);
   const problem = secretInKey(job.ports, [evaluation.change]);
   if (problem) return { ...emptyResult, status: 'blocked', problem };
-  if (evaluation.is === 'sent') return alreadyDone(job, evaluation.change);
+  if (evaluation.is === 'sent') return { ...alreadyDone(job, evaluation.change), ...actionOutputs(job, evaluation.outputs) };
   const effects = needsEffects(job.run) ? { effects: [effectOf(job, evaluation.change, 'run')] } : {};
   return { ...emptyResult, status: 'run', changes: shownChanges([evaluation]), ...effects };
 }

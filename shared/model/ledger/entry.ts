@@ -3,7 +3,7 @@ import type { ProviderBlock } from '../config/plan.ts';
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
 import type { StackRoot, StateVersion, Tool } from '../iac/tool-work.ts';
 import type { StoredRequest } from '../op/kinds.ts';
-import type { Recall } from '../op/resource.ts';
+import type { Outputs, Recall } from '../op/resource.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 
 /**
@@ -90,7 +90,7 @@ export interface Entry {
   /** Set for a stack. Holds everything needed to destroy it without the plan file. */
   readonly stack?: StackEntry;
   /** Set for a one-time action, which has no claim. `fingerprint` is then that of its trigger. */
-  readonly action?: { readonly at: string; readonly run: string; readonly undo?: StoredRequest };
+  readonly action?: { readonly at: string; readonly run: string; readonly undo?: StoredRequest; readonly outputs?: Outputs };
 }
 
 /** The inputs that a stack was applied with. A destroy uses the same ones. */

@@ -11,6 +11,16 @@ export interface CredentialSpec {
 export interface Connection {
   readonly baseUrl: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** Obtains an OAuth2 access token, which is sent as a bearer token. */
+  readonly token?: TokenRequest;
+}
+
+/** A form to post to an OAuth2 token endpoint. Contains credentials. */
+export interface TokenRequest {
+  readonly url: string;
+  readonly form: Readonly<Record<string, string>>;
+  /** Base64 credentials for HTTP Basic authentication. */
+  readonly basic?: string;
 }
 
 /** An HTTP request, with `path` relative to the adapter's base URL. `idempotent` marks a POST or PATCH as safe to retry. */
@@ -25,6 +35,12 @@ export interface ProviderRequest<T> {
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly idempotent?: boolean;
+  /** The request changes nothing, like a GraphQL query, so it is retried and allowed while planning. Default: true only for GET. */
+  readonly readOnly?: boolean;
+  /** Detects an error in a 2xx response and returns the status to handle it as. Returning 200 means that its effect is unknown. */
+  readonly embeddedError?: (body: string) => { readonly status: number; readonly text: string } | undefined;
+  /** Receives the headers of a successful response. */
+  readonly onHeaders?: (headers: { get(name: string): string | null }) => void;
   /** Response schema. A mismatch throws PROVIDER_RESPONSE. */
   readonly answer: z.ZodType<T>;
 }

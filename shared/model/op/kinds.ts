@@ -12,6 +12,10 @@ export interface StoredRequest {
   readonly body?: string;
   /** Name of the header that the idempotency key goes into. */
   readonly keyHeader?: string;
+  readonly contentType?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Set for a GraphQL request, whose variables are in `body`. */
+  readonly graphql?: { readonly query: string; readonly errors_path?: string | undefined };
 }
 
 /**
@@ -81,8 +85,8 @@ export interface ManualOp {
  */
 export interface ActionOp {
   /** @param key idempotency key, stable across retries. Send it in the header that the line names, if any. */
-  send(params: ResolvedParams, call: OpCall, key: string): Promise<void>;
-  /** The request that a destroy sends; undefined where there is none. */
-  undo(params: ResolvedParams): StoredRequest | undefined;
+  send(params: ResolvedParams, call: OpCall, key: string): Promise<Outputs> | Promise<void>;
+  /** The request that a destroy sends; undefined where there is none. @param outputs what `send` returned, if it has run. */
+  undo(params: ResolvedParams, outputs?: Outputs): StoredRequest | undefined;
   sendUndo(undo: StoredRequest, call: OpCall, key: string): Promise<void>;
 }

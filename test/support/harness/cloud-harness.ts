@@ -138,6 +138,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
         baseUrls,
         simulatedApis: sim.urls.rest,
         redact: redactor.mask,
+        registerSecret: redactor.register,
         clock,
         timeoutMs: timing.httpTimeout,
         fetch: (...given) => send.fetch(...given),

@@ -1,22 +1,25 @@
-import { z } from 'zod';
-import { LockkeeperError } from '../../../errors/error.ts';
 import { canonicalJson } from '../../../json/canonical-json.ts';
-import type { OpCall, ProviderRequest } from '../../../model/op/call.ts';
+import type { OpCall } from '../../../model/op/call.ts';
 import type { StoredRequest } from '../../../model/op/kinds.ts';
 import type { Op } from '../../../model/op/op.ts';
-import type { ResourceChange } from '../../../model/op/resource.ts';
-import { fieldHashes, type Resolved, type ResolvedParams, sideOf, type Value } from '../../../model/op/value.ts';
+import type { Outputs, ResourceChange } from '../../../model/op/resource.ts';
+import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../../model/op/value.ts';
 import { leaves } from '../../../plan/resolve.ts';
 import { sha256 } from '../../params/digest.ts';
 import { noResource } from '../../params/no-resource.ts';
 import { invalid } from '../../params/param.ts';
-import { literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';
-import { apiOf, connection, credentialsFor, identityOf, provider, providerFor, writesEnvironment } from '../api-block.ts';
+import { entriesAt, literalAt, numbersAt, partAt, textAt, toJsonValue } from '../../params/value-tree.ts';
+import { connection, credentialsFor, identityOf, provider, writesEnvironment } from '../api-block.ts';
+import type { SendOptions } from '../graphql.ts';
+import { rootField } from '../graphql-document.ts';
 import { keepsType } from '../keeps-type.ts';
-import { displayPath, expandPath, variablesOf } from '../placeholders.ts';
+import { displayPath, expandJson, expandPath, placeholdersIn, variablesOf } from '../placeholders.ts';
+import { outputsFor } from '../resource/params.ts';
+import { orGone, statusOf } from '../status-errors.ts';
+import { bodyAt, graphqlAt, orPlainText, sendWrite } from '../write.ts';
 import { params, validateActionParams } from './params.ts';
-
-type Method = 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+import { readResponse } from './response.ts';
+import { actionProvider, pathOfUrl, withImplicitApi } from './url.ts';
 
 /**
  * `http.action`: sends a request whenever its trigger changes, without reading live state. Delivery is at least once, or effectively once if
@@ -30,27 +33,35 @@ export const action: Op<undefined> = {
   credentialsFor,
   connection,
   provider,
-  providerFor,
+  providerFor: actionProvider,
   params,
+  outputsFor,
   keyParams: ['vars'],
   keepsType,
-  defaults: validateActionParams,
+  defaults: (given) => withImplicitApi(validateActionParams(given)),
   writesEnvironment: (_params, block) => writesEnvironment(block),
   identity: async (call) => identityOf(call.provider),
   diff,
   action: { send, undo, sendUndo },
 };
 
-const methodOf = (given: ResolvedParams, ...at: readonly string[]): Method => (textAt(given, ...at, 'method') ?? 'POST') as Method;
+/** Both forms of a line give the same key, fields and hash, so moving keys into `request` does not send it again. */
+const requestOf = (given: ResolvedParams): ResolvedParams => (partAt(given, 'request') as ResolvedParams | undefined) ?? given;
+const methodOf = (request: ResolvedParams): string => textAt(request, 'method') ?? 'POST';
+
+function pathOf(request: ResolvedParams): string {
+  const address = textAt(request, 'url');
+  return address === undefined ? (textAt(request, 'path') ?? '') : pathOfUrl(address);
+}
 
 /** Describes the request as one change. Its hash is the trigger's hash, set once all values are known. */
 function diff(given: ResolvedParams): readonly ResourceChange[] {
-  const method = methodOf(given);
-  const path = displayPath(textAt(given, 'path') ?? '', variablesOf(given));
-  const shown = ['body', 'trigger'].flatMap((name) => {
-    const part = partAt(given, name);
-    return part === undefined ? [] : leaves({ [name]: part });
-  });
+  const sent = requestOf(given);
+  const method = methodOf(sent);
+  const { graphql } = graphqlAt(sent);
+  const path = graphql ? `graphql:${rootField(graphql.query)}` : displayPath(pathOf(sent), variablesOf(given));
+  const parts = { body: sent['body'], graphql: sent['graphql'], headers: sent['headers'], trigger: given['trigger'] };
+  const shown = Object.entries(parts).flatMap(([name, part]) => (part === undefined ? [] : leaves({ [name]: part })));
   const request: Value = { kind: 'known', value: `${method} ${path}`, sensitive: false };
   const fields = [{ path: 'request', value: request }, ...shown].map(({ path: at, value }) => ({
     path: at,
@@ -63,68 +74,79 @@ function diff(given: ResolvedParams): readonly ResourceChange[] {
   return [{ key, kind: 'create', label: `${textAt(given, 'api')}: ${method} ${path}`, ...(isKnown ? { hash: triggerOf(given, method, path) } : {}), fields }];
 }
 
-function triggerOf(given: ResolvedParams, method: Method, path: string): string {
+function triggerOf(given: ResolvedParams, method: string, path: string): string {
   const trigger = partAt(given, 'trigger');
-  const inputs = trigger === undefined ? { method, path, body: bodyOf(given) ?? null } : { trigger: toJsonValue(trigger, 'trigger') };
+  const inputs =
+    trigger === undefined
+      ? { method, path, body: bodyOf(requestOf(given)) ?? null, ...graphqlAt(requestOf(given)) }
+      : { trigger: toJsonValue(trigger, 'trigger') };
   return sha256(canonicalJson(inputs));
 }
 
-const bodyOf = (given: ResolvedParams, ...at: readonly string[]): unknown => {
-  const body: Resolved | undefined = partAt(given, ...at, 'body');
-  return body === undefined ? undefined : toJsonValue(body, [...at, 'body'].join('.'));
-};
-
-async function send(given: ResolvedParams, call: OpCall, key: string): Promise<void> {
-  const type = textAt(given, 'content_type');
-  const request = { method: methodOf(given), path: expandPath(textAt(given, 'path') ?? '', variablesOf(given)), body: bodyOf(given) };
-  const done = numbersAt(given, 'done_status');
-  await deliver({ ...request, ...(type === undefined ? {} : { contentType: type }) }, call, key, keyHeader(given), done);
+function bodyOf(request: ResolvedParams): unknown {
+  const body = bodyAt(request);
+  return body && toJsonValue(body, 'body');
 }
 
-function undo(given: ResolvedParams): StoredRequest | undefined {
-  const part = partAt(given, 'undo');
-  if (part === undefined) return undefined;
-  for (const { path, value } of leaves({ undo: part })) {
+function endpointOf(request: ResolvedParams, values: Readonly<Record<string, string>>): StoredRequest {
+  const contentType = textAt(request, 'content_type');
+  const headers = entriesAt(request, 'headers').map(([name]) => {
+    const text = textAt(request, 'headers', name) ?? '';
+    if (/[^\x20-\x7e]/.test(text)) throw invalid(`The header \`${name}\` must be one line of ASCII text.`);
+    return [name, text];
+  });
+  return {
+    method: methodOf(request),
+    path: request['graphql'] ? '' : expandPath(pathOf(request), values),
+    ...graphqlAt(request),
+    ...(contentType === undefined ? {} : { contentType }),
+    ...(headers.length === 0 ? {} : { headers: Object.fromEntries(headers) }),
+  };
+}
+
+async function send(given: ResolvedParams, call: OpCall, key: string): Promise<Outputs> {
+  const request = requestOf(given);
+  const endpoint = { ...endpointOf(request, variablesOf(given)), ...keyHeaderOf(request) };
+  const options = literalAt(request, 'graphql', 'idempotent') === true ? { idempotent: true } : {};
+  try {
+    return readResponse(given, await deliver(endpoint, bodyOf(request), call, key, options));
+  } catch (thrown) {
+    if ([...numbersAt(given, 'ok_status'), ...numbersAt(given, 'done_status')].includes(statusOf(thrown))) return {};
+    throw thrown;
+  }
+}
+
+/** Also returns undefined if the request needs an output that is not available. */
+function undo(given: ResolvedParams, outputs: Outputs = {}): StoredRequest | undefined {
+  const request = partAt(given, 'undo') as ResolvedParams | undefined;
+  if (request === undefined) return undefined;
+  for (const { path, value } of leaves({ undo: request })) {
     if (value.kind === 'known' && value.sensitive) throw invalid(`\`${path}\` cannot be sensitive, because the undo request is stored until it is sent.`);
   }
-  const body = bodyOf(given, 'undo');
-  const header = keyHeader(given);
+  const body = bodyOf(request);
+  const used = placeholdersIn(JSON.stringify([pathOf(request), body]));
+  if (used.some((name) => partAt(given, 'outputs', name) && !Object.hasOwn(outputs, name))) return undefined;
+  const texts = Object.fromEntries(Object.entries(outputs).map(([name, value]) => [name, String(value)]));
   return {
-    method: methodOf(given, 'undo'),
-    path: expandPath(textAt(given, 'undo', 'path') ?? '', variablesOf(given)),
-    ...(body === undefined ? {} : { body: canonicalJson(body) }),
-    ...(header === undefined ? {} : { keyHeader: header }),
+    ...endpointOf(request, { ...texts, ...variablesOf(given) }),
+    ...(body === undefined ? {} : { body: canonicalJson(expandJson(body, outputs)) }),
+    ...keyHeaderOf(requestOf(given)),
   };
 }
 
 /** Treats 404 and 410 as already undone. */
-async function sendUndo({ method, path, body, keyHeader: header }: StoredRequest, call: OpCall, key: string): Promise<void> {
-  await deliver({ method: method as Method, path, body: body === undefined ? undefined : (JSON.parse(body) as unknown) }, call, key, header, [404, 410]);
+async function sendUndo(request: StoredRequest, call: OpCall, key: string): Promise<void> {
+  await orGone(deliver(request, request.body === undefined ? undefined : JSON.parse(request.body), call, key), [410]);
 }
 
-function keyHeader(given: ResolvedParams): string | undefined {
-  const header = literalAt(given, 'idempotency_key');
-  if (header === undefined) return undefined;
-  return header === true ? 'Idempotency-Key' : String(header);
+function keyHeaderOf(request: ResolvedParams): Pick<StoredRequest, 'keyHeader'> {
+  const header = literalAt(request, 'idempotency_key');
+  return header === undefined ? {} : { keyHeader: header === true ? 'Idempotency-Key' : String(header) };
 }
 
-async function deliver(
-  { method, path, body, contentType }: Pick<ProviderRequest<unknown>, 'path' | 'body' | 'contentType'> & { readonly method: Method },
-  call: OpCall,
-  key: string,
-  header: string | undefined,
-  done: readonly number[],
-): Promise<void> {
-  const once = header === undefined ? {} : { headers: { [header]: key }, idempotent: true };
-  const typed = contentType === undefined ? {} : { contentType };
-  const encoding = apiOf(call.provider).encoding ?? 'json';
-  try {
-    await call.http.send({ method, path, ...(body === undefined ? {} : { body }), encoding, ...typed, ...once, answer: z.unknown() });
-  } catch (thrown) {
-    if (!(thrown instanceof LockkeeperError)) throw thrown;
-    const status = Number(thrown.problem.details?.['status']);
-    // The response body is unused, so a 2xx status is a success even if the body cannot be parsed.
-    if ((status >= 200 && status <= 299) || done.includes(status)) return;
-    throw thrown;
-  }
+function deliver(request: StoredRequest, body: unknown, call: OpCall, key: string, options: SendOptions = {}): Promise<unknown> {
+  const { headers = {}, keyHeader } = request;
+  const keyed = keyHeader === undefined ? { headers } : { headers: { ...headers, [keyHeader]: key }, idempotent: true };
+  // An action is a write even if its method is GET.
+  return orPlainText(sendWrite(call, request, body, { ...options, ...keyed, readOnly: false }), request);
 }

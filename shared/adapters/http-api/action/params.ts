@@ -1,43 +1,102 @@
 import { z } from 'zod';
 import { isKeep, type Params, type PlanValue } from '../../../model/config/plan.ts';
 import { secretsIn } from '../../../plan/references.ts';
+import { scalar, value } from '../../../plan/value-forms.ts';
 import { invalid } from '../../params/param.ts';
 import { valueTree } from '../../params/value-tree.ts';
-import { apiName, checkPlaceholders, contentType, path, variables } from '../resource/params.ts';
+import { headerName } from '../block-values.ts';
+import {
+  apiName,
+  body,
+  checkPlaceholders,
+  contentType,
+  field,
+  graphql,
+  idempotencyKey,
+  outputName,
+  type ParamIssue,
+  path,
+  requestIssues,
+  statuses,
+  variables,
+} from '../request-params.ts';
+import { originOf, url } from './url.ts';
 
-const method = z.enum(['POST', 'PUT', 'PATCH', 'DELETE']);
+const requestHeader = headerName.refine((name) => !/^(accept|authorization|idempotency-key)$/i.test(name), 'this header is set by Lockkeeper: remove it');
 
 const undo = z.strictObject({
-  method: method.optional().meta({ description: 'HTTP method. Default: `POST`.' }),
-  path,
-  body: z.record(z.string(), valueTree).optional().meta({ description: 'Request body. Cannot contain secrets, because it is stored until sent.' }),
+  method: z.enum(['POST', 'PUT', 'PATCH', 'DELETE', 'GET']).optional().meta({ description: 'HTTP method. Default: `POST`.' }),
+  path: path.optional(),
+  url: url.optional(),
+  graphql: graphql.optional(),
+  body: body.optional().meta({ description: 'Request body.' }),
+  headers: z.record(requestHeader, value(scalar)).optional().meta({ description: 'Extra headers for this request.' }),
+  content_type: contentType.optional(),
 });
 
-export const params = z
-  .strictObject({
-    api: apiName,
-    method: method.optional().meta({ description: 'HTTP method. Default: `POST`.' }),
-    path,
-    vars: variables.optional(),
-    body: z.record(z.string(), valueTree).optional().meta({ description: 'Request body.' }),
-    content_type: contentType.optional(),
-    trigger: valueTree.optional().meta({
-      description: 'The request is sent again when these values change. Default: the method, path and body.',
-    }),
-    idempotency_key: z
-      .union([z.literal(true), z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)])
-      .optional()
-      .meta({
-        description: 'Sends an idempotency key so that the API can ignore duplicates. Use `true` for the `Idempotency-Key` header, or give a header name.',
-      }),
-    done_status: z.array(z.int().min(400).max(599)).optional().meta({ description: 'Error status codes to treat as success.' }),
-    undo: undo.optional().meta({ description: 'Request to send on destroy if the action has run. Default: none.' }),
-  })
-  .superRefine(({ path: own, undo: undoRequest, vars = {} }, context) => {
-    const declared = Object.keys(vars);
-    for (const message of checkPlaceholders(own, declared, false)) context.addIssue({ code: 'custom', path: ['path'], message });
-    for (const message of checkPlaceholders(undoRequest?.path ?? '', declared, false)) context.addIssue({ code: 'custom', path: ['undo', 'path'], message });
-  });
+const request = undo.extend({
+  idempotency_key: idempotencyKey.optional().meta({
+    description: 'Sends an idempotency key so that the API can ignore duplicates. Use `true` for the `Idempotency-Key` header, or give a header name.',
+  }),
+});
+
+/** The keys of `request` that may be written on the line instead. */
+const shorthand = request.pick({ method: true, path: true, body: true, content_type: true, idempotency_key: true }).shape;
+
+const line = z.strictObject({
+  api: apiName.optional(),
+  request: request.optional().meta({ description: 'The request. A simple one can be written on the line instead, with `method`, `path` and `body`.' }),
+  ...shorthand,
+  vars: variables.optional(),
+  trigger: valueTree.optional().meta({ description: 'The request is sent again when these values change. Default: the method, path and body.' }),
+  ok_status: statuses.optional().meta({ description: 'Error status codes to treat as success. They skip `expect` and give no outputs.' }),
+  done_status: statuses.optional().meta({ description: 'Same as `ok_status`.' }),
+  expect: z.record(field, valueTree).optional().meta({ description: 'Values that the response must have. Otherwise the action fails and is not recorded.' }),
+  outputs: z.record(outputName, field).optional().meta({ description: 'Response fields for other lines and for placeholders in `undo`. Stored unencrypted.' }),
+  undo: undo.optional().meta({ description: 'Request to send on destroy if the action has run. Stored until then, so it cannot contain secrets.' }),
+});
+
+type Line = z.infer<typeof line>;
+
+export const params = line.superRefine((given, context) => {
+  for (const [at, message] of [...formIssues(given), ...targetIssues(given), ...placeholderIssues(given)])
+    context.addIssue({ code: 'custom', path: [...at], message });
+});
+
+function formIssues(given: Line): readonly ParamIssue[] {
+  const found = (['request', 'undo'] as const).flatMap((name) => requestIssues(name, given[name], given[name]?.url === undefined));
+  if (given.request) found.push(...Object.keys(shorthand).flatMap((key): ParamIssue[] => (key in given ? [[[key], 'move this key into `request`']] : [])));
+  else if (given.path === undefined) found.push([[], 'set `request` or `path`']);
+  for (const [at, one] of [
+    [[], given],
+    [['request'], given.request],
+    [['undo'], given.undo],
+  ] as const)
+    if (one?.method === 'GET' && one.body) found.push([[...at, 'body'], 'a GET request cannot have a body']);
+  return found;
+}
+
+function targetIssues({ api, request: sent, undo: undone }: Line): readonly ParamIssue[] {
+  if (sent?.url === undefined) {
+    if (api === undefined) return [[[], 'set `api` to the name of an API under `providers.http`']];
+    return undone?.url === undefined ? [] : [[['undo', 'url'], 'a line with `api` cannot use `url`: set `path`']];
+  }
+  if (api !== undefined || sent.path || undone?.path) return [[['request', 'url'], 'a `url` is called without an API’s credential: remove `api` and `path`']];
+  return undone && originOf(undone.url) !== originOf(sent.url) ? [[['undo'], 'set a `url` with the same scheme and host as `request.url`']] : [];
+}
+
+function placeholderIssues({ vars = {}, outputs = {}, ...given }: Line): readonly ParamIssue[] {
+  const check = (at: readonly string[], one: Pick<z.infer<typeof undo>, 'path' | 'url'> | undefined, declared: object): ParamIssue[] =>
+    checkPlaceholders(String(one?.path ?? one?.url ?? ''), Object.keys(declared), false).map((message) => [[...at, one?.url ? 'url' : 'path'], message]);
+  return [
+    ...check([], given, vars),
+    ...check(['request'], given.request, vars),
+    ...check(['undo'], given.undo, { ...vars, ...outputs }),
+    ...Object.keys(outputs).flatMap((name): ParamIssue[] =>
+      Object.hasOwn(vars, name) ? [[['outputs', name], 'this name is also in `vars`: rename one']] : [],
+    ),
+  ];
+}
 
 /** @throws LockkeeperError PARAM_INVALID if any value is `keep`, or `undo` contains a secret. */
 export function validateActionParams(given: Params): Params {

@@ -3,12 +3,13 @@ import { isPlainMap, quoted } from '../../../errors/quoted.ts';
 import { isKeep } from '../../../model/config/plan.ts';
 import { scalar, value } from '../../../plan/value-forms.ts';
 import { valueTree } from '../../params/value-tree.ts';
-import { apiName, checkPlaceholders, contentType, field, path, variables } from '../resource/params.ts';
+import { valueAt } from '../pointer.ts';
+import { apiName, checkPlaceholders, contentType, field, ifMatch, type ParamIssue, path, variables } from '../request-params.ts';
 
 const parent = z.strictObject({
   path: path.meta({ description: 'Path for updating the parent object.' }),
   read_path: path.optional().meta({ description: 'Path for reading the parent object. Default: `path`.' }),
-  method: z.enum(['PATCH', 'PUT', 'POST']),
+  method: z.enum(['PATCH', 'PUT', 'POST']).optional().meta({ description: 'HTTP method. Default: `PATCH`.' }),
   send: z
     .union([z.enum(['field', 'parent']), z.array(field.min(1)).min(1)])
     .optional()
@@ -25,6 +26,7 @@ export const params = z
     api: apiName,
     vars: variables.optional(),
     parent,
+    if_match: ifMatch.optional(),
     list_path: field.min(1).optional().meta({ description: 'Location of the collection in the parent. With `shape: map`, defaults to the parent itself.' }),
     shape: z.enum(['array', 'delimited', 'map']).optional().meta({ description: 'Collection type. Default: `array`.' }),
     separator: z.string().min(1).optional().meta({ description: 'Item separator for `shape: delimited`. Default: `,`.' }),
@@ -40,7 +42,6 @@ export const params = z
   });
 
 type Line = z.infer<typeof params>;
-type ParamIssue = readonly [at: readonly string[], message: string];
 
 function findIssues(line: Line): readonly ParamIssue[] {
   const { shape = 'array', parent: object, vars = {}, separator, list_path } = line;
@@ -64,7 +65,7 @@ function itemIssues({ item, key_field: key, value: held, separator = ',' }: Line
   const fields = isFields(item);
   if (fields && shape !== 'array') found.push([['item'], `must be a single value with \`shape: ${shape}\``]);
   if (fields && key === undefined) found.push([['key_field'], 'required when `item` has fields']);
-  if (fields && key !== undefined && !isSingleValue((item as Record<string, unknown>)[key]))
+  if (fields && key !== undefined && !isSingleValue(valueAt(item, key)))
     found.push([['item', key], `${quoted(key)} identifies the item, so it must be a single value other than \`keep\``]);
   if (!fields && key !== undefined) found.push([['key_field'], '`key_field` applies only when `item` has fields: remove it']);
   if (shape === 'map' && held === undefined) found.push([['value'], 'required with `shape: map`']);

@@ -1,25 +1,24 @@
-import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
-import { canonicalJson } from '../../../json/canonical-json.ts';
 import type { OpCall } from '../../../model/op/call.ts';
-import { fetchAllPages } from '../../http/pages.ts';
-import { expandPath } from '../placeholders.ts';
+import { getWithHeader } from '../conditional.ts';
+import { hasData, sendGraphql } from '../graphql.ts';
+import { expandJson, expandPath } from '../placeholders.ts';
 import { valueAt } from '../pointer.ts';
 import { orGone } from '../status-errors.ts';
+import { listObjects } from './list.ts';
 import { isMatch, type ResourceRecall } from './recall.ts';
 
 /** An object returned by the API. `id` is undefined if it has no `/id` and the line sets no `id_path`. */
 export interface LiveObject {
   readonly item: unknown;
   readonly id: string | undefined;
+  readonly etag?: string | undefined;
 }
 
-type Call = Pick<OpCall, 'http'>;
-
 /** Finds the line's object. @throws LockkeeperError PARAM_INVALID if several objects match; PROVIDER_NOT_FOUND if the list endpoint does not exist. */
-export async function locate(recall: ResourceRecall, call: Call): Promise<LiveObject | undefined> {
-  if (recall.find === undefined) return readAt(recall, recall.read ?? '', call);
-  const hits = (await listObjects(recall.find, call)).filter((item) => isMatch(recall, item));
+export async function locate(recall: ResourceRecall, call: OpCall): Promise<LiveObject | undefined> {
+  if (recall.find === undefined) return readObject(recall, undefined, call);
+  const hits = (await listObjects(recall.find, recall.gone, call)).filter((item) => isMatch(recall, item));
   if (hits.length > 1) {
     const message = `${hits.length} objects at ${recall.find.path} match ${Object.keys(recall.find.match).join(', ')}. Narrow \`find.match\` to select one.`;
     throw new LockkeeperError({ code: 'PARAM_INVALID', message, details: { path: recall.find.path } });
@@ -27,22 +26,44 @@ export async function locate(recall: ResourceRecall, call: Call): Promise<LiveOb
   const [hit] = hits;
   if (hit === undefined) return undefined;
   const found = toLiveObject(recall, hit);
-  return recall.read === undefined ? found : readAt(recall, pathWith(recall.read, found.id), call);
+  return recall.read === undefined ? found : readObject(recall, found.id, call);
 }
 
 /** Finds the object even if its identifying fields have changed. */
-export async function locateById(recall: ResourceRecall, id: string, call: Call): Promise<LiveObject | undefined> {
+export async function locateById(recall: ResourceRecall, id: string, call: OpCall): Promise<LiveObject | undefined> {
   if (recall.read !== undefined) {
-    const found = await readAt(recall, pathWith(recall.read, id), call);
+    const found = await readObject(recall, id, call);
     return found?.id === id ? found : undefined;
   }
-  const items = await orGone(listObjects(recall.find as NonNullable<ResourceRecall['find']>, call), recall.gone);
+  const items = await orGone(listObjects(recall.find as NonNullable<ResourceRecall['find']>, recall.gone, call), recall.gone);
   return (items ?? []).map((item) => toLiveObject(recall, item)).find((found) => found.id === id);
 }
 
-async function readAt(recall: ResourceRecall, path: string, call: Call): Promise<LiveObject | undefined> {
-  const answer = await orGone(call.http.send({ method: 'GET', path, answer: z.unknown() }), recall.gone);
-  return answer === undefined ? undefined : toLiveObject(recall, itemIn(recall, answer, path));
+/** Finds an object again: by id if it has one. */
+export const relocate = (recall: ResourceRecall, id: string | undefined, call: OpCall): Promise<LiveObject | undefined> =>
+  id === undefined ? locate(recall, call) : locateById(recall, id, call);
+
+async function readObject(recall: ResourceRecall, id: string | undefined, call: OpCall): Promise<LiveObject | undefined> {
+  const { read = '', read_graphql: query, item_path, gone } = recall;
+  if (query) {
+    const data = await orGone(sendGraphql(call, query, jsonWith(query.variables, id), { readOnly: true }, item_path), gone);
+    const item = data === undefined ? undefined : itemInData(data, item_path);
+    return item === undefined ? undefined : toLiveObject(recall, item);
+  }
+  const path = pathWith(read, id);
+  const response = await orGone(getWithHeader(call, { path }, 'etag'), gone);
+  return response?.body === undefined ? undefined : { ...toLiveObject(recall, itemIn(recall, response.body, path)), etag: response.header };
+}
+
+/** Extracts the object from GraphQL data, or undefined if there is none. A scalar becomes `{ value }`. */
+export function itemInData(data: unknown, dataPath: string): unknown {
+  if (valueAt(data, dataPath.split('/', 2).join('/')) === undefined) {
+    const message = `The GraphQL response has no field for \`${dataPath}\`. Start \`data_path\` with the operation's root field, without \`/data\`.`;
+    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message });
+  }
+  const item = valueAt(data, dataPath);
+  if (item === undefined || item === null || !hasData(data)) return undefined;
+  return typeof item === 'object' ? item : { value: item };
 }
 
 /** Extracts the object from a response. @throws LockkeeperError PROVIDER_RESPONSE if there is none at `item_path`. */
@@ -61,30 +82,14 @@ export function toLiveObject({ id_path }: ResourceRecall, item: unknown): LiveOb
 }
 
 export function pathWith(path: string, id: string | undefined): string {
-  if (id !== undefined) return expandPath(path, { id });
   if (!path.includes('{id}')) return path;
+  if (id !== undefined) return expandPath(path, { id });
   throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The object has no id to use in \`${path}\`. Set \`id_path\`.`, details: { path } });
 }
 
-function listObjects(find: NonNullable<ResourceRecall['find']>, call: Call): Promise<readonly unknown[]> {
-  const { path, list_path, next, cursor_param } = find;
-  return fetchAllPages(
-    path,
-    (item) => canonicalJson(item),
-    async (cursor) => {
-      const query = cursor === undefined ? {} : { [cursor_param]: cursor };
-      const answer = await call.http.send({ method: 'GET', path, query, answer: z.unknown() });
-      const items = valueAt(answer, list_path);
-      if (!Array.isArray(items)) {
-        const where = list_path === '' ? '' : ` at \`${list_path}\``;
-        throw new LockkeeperError({
-          code: 'PROVIDER_RESPONSE',
-          message: `The response from ${path} has no list${where}. Check \`find.list_path\`.`,
-          details: { path },
-        });
-      }
-      const nextCursor = next === undefined ? undefined : valueAt(answer, next);
-      return { items, next: nextCursor === null || nextCursor === undefined || nextCursor === '' ? undefined : String(nextCursor) };
-    },
-  );
+/** Parses JSON text and substitutes `{id}` in its strings. */
+export function jsonWith(json: string, id: string | undefined): unknown {
+  if (id !== undefined) return expandJson(JSON.parse(json), { id });
+  if (!json.includes('{id}')) return JSON.parse(json);
+  throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: 'The object has no id to use for `{id}`. Set `id_path`.' });
 }

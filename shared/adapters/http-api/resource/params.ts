@@ -1,54 +1,70 @@
 import { z } from 'zod';
-import { quoted } from '../../../errors/quoted.ts';
 import { isKeep, type Params } from '../../../model/config/plan.ts';
 import type { OutputSpec } from '../../../model/op/op.ts';
+import { secretsIn } from '../../../plan/references.ts';
 import { scalar, templated, value } from '../../../plan/value-forms.ts';
 import { valueTree } from '../../params/value-tree.ts';
+import { mayMutate } from '../graphql-document.ts';
 import { placeholdersIn } from '../placeholders.ts';
-import { isField } from '../pointer.ts';
-
-export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
-export const field = z.string().refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
-export const fieldName = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
-export const contentType = z.string().regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
-export const apiName = z.string().min(1).meta({ description: 'Name of an API under `providers.http`.' });
-export const variables = z
-  .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'), value(scalar))
-  .meta({ description: 'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.' });
-const statuses = z.array(z.int().min(400).max(599));
+import {
+  apiName,
+  body,
+  checkPlaceholders,
+  contentType,
+  field,
+  fieldName,
+  graphql,
+  idempotencyKey,
+  ifMatch,
+  outputName,
+  type ParamIssue,
+  path,
+  requestIssues,
+  statuses,
+  variables,
+} from '../request-params.ts';
+import { paging, pagingIssues } from './paging.ts';
 
 const find = z.strictObject({
-  path: path.meta({ description: 'Path that lists the objects.' }),
+  path: path.optional().meta({ description: 'Path that lists the objects.' }),
+  graphql: graphql.optional(),
   list_path: field.optional().meta({ description: 'Location of the list in the response. Default: the whole response.' }),
   match: z.record(fieldName, value(scalar)).meta({ description: 'Field values that identify the object. Also sent on create.' }),
-  next: field.optional().meta({ description: 'Location of the next page’s cursor in the response. Default: no pagination.' }),
-  cursor_param: z.string().min(1).optional().meta({ description: 'Query parameter for the cursor. Default: `cursor`.' }),
+  ...paging.shape,
 });
 
+const sendFields = z.boolean().meta({ description: 'Use `false` to send only `body`, in which `"{fields.NAME}"` is the value of a field.' });
+
 const create = z.strictObject({
-  method: z.enum(['POST', 'PUT', 'PATCH']),
-  path,
-  body: z.record(z.string(), valueTree).optional().meta({ description: 'Write-only fields, sent with `match` and `fields` on create and never compared.' }),
+  method: z.enum(['POST', 'PUT', 'PATCH']).optional().meta({ description: 'HTTP method. Default: `POST`.' }),
+  path: path.optional(),
+  graphql: graphql.optional(),
+  send_fields: sendFields.optional(),
+  item_path: field.optional().meta({ description: 'Location of the object in the create response. Default: the line’s `item_path`.' }),
+  body: body.optional().meta({ description: 'Write-only fields, sent with `match` and `fields` on create and never compared.' }),
   content_type: contentType.optional(),
-  idempotency_key: z
-    .union([z.literal(true), z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)])
-    .optional()
-    .meta({
-      description: 'Sends an idempotency key, which allows the create to be retried. Use `true` for the `Idempotency-Key` header, or give a header name.',
-    }),
+  idempotency_key: idempotencyKey.optional().meta({
+    description: 'Sends an idempotency key, which allows the create to be retried. Use `true` for the `Idempotency-Key` header, or give a header name.',
+  }),
   locate: z.literal(true).optional().meta({ description: 'Looks the object up after creating it, instead of using the create response.' }),
 });
 
 const update = z.strictObject({
   method: z
     .enum(['PATCH', 'PUT', 'POST'])
-    .meta({ description: '`PATCH` and `POST` send all fields except `keep` fields. `PUT` sends `match` and every field.' }),
+    .optional()
+    .meta({ description: '`PATCH` and `POST` send all fields except `keep` fields. `PUT` sends `match` and every field. Default: `PATCH`.' }),
+  graphql: graphql.optional(),
+  body: body.optional().meta({ description: 'Extra values, sent with every update and never compared.' }),
+  send_fields: sendFields.optional(),
   path: path.optional().meta({ description: 'Request path. Default: `read.path`.' }),
   content_type: contentType.optional(),
 });
 
 const remove = z.strictObject({
   method: z.enum(['DELETE', 'POST']).optional().meta({ description: 'HTTP method. Default: `DELETE`.' }),
+  graphql: graphql.optional(),
+  body: body.optional().meta({ description: 'Request body. May contain `{id}`, but no secrets, because it is stored until sent.' }),
   path: path.optional().meta({ description: 'Request path. Default: `read.path`.' }),
 });
 
@@ -72,16 +88,20 @@ export const params = z
     api: apiName,
     vars: variables.optional(),
     find: find.optional(),
-    read: z.strictObject({ path }).optional().meta({ description: 'Request that reads the object. With `find`, the path may contain `{id}`.' }),
+    read: z
+      .strictObject({ path: path.optional(), graphql: graphql.optional() })
+      .optional()
+      .meta({ description: 'Request that reads the object. With `find`, the path may contain `{id}`.' }),
     create,
     update: update.optional(),
     delete: remove.optional(),
+    if_match: ifMatch.optional(),
     destroy: z.enum(['delete', 'keep']).optional().meta({ description: 'Use `keep` to leave the object in place on destroy. Default: `delete`.' }),
     item_path: field.optional().meta({ description: 'Location of the object in read and create responses. Default: the whole response.' }),
     id_path: field.optional().meta({ description: 'Location of the ID in the object. Default: `/id`.' }),
     fields: z.record(fieldName, valueTree).optional().meta({ description: 'Desired field values. Only these fields are compared and restored.' }),
     outputs: z
-      .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'an output name must start with a letter and contain only lowercase letters, digits and `_`'), output)
+      .record(outputName, output)
       .optional()
       .meta({ description: 'Outputs for other lines, each a field or `{ path, sensitive, once }`. `id` is built in.' }),
     exists_status: statuses.optional().meta({ description: 'Extra status codes that mean the object already exists.' }),
@@ -93,20 +113,51 @@ export const params = z
   });
 
 type Line = Omit<z.infer<typeof params>, never>;
-type ParamIssue = readonly [at: readonly string[], message: string];
 
 /** Validates constraints that involve several parameters. */
 function findIssues(line: Line): readonly ParamIssue[] {
-  return [...sourceIssues(line), ...placeholderIssues(line), ...outputIssues(line), ...fieldIssues(line)];
+  return [
+    ...requestsIssues(line),
+    ...pagingIssues(line.find ?? {}),
+    ...sourceIssues(line),
+    ...placeholderIssues(line),
+    ...outputIssues(line),
+    ...fieldIssues(line),
+  ];
+}
+
+function requestsIssues(line: Line): readonly ParamIssue[] {
+  const found = (['find', 'read', 'create', 'update', 'delete'] as const).flatMap((name) => {
+    const issues = [...requestIssues(name, line[name], name !== 'update' && name !== 'delete')];
+    const request: Pick<z.infer<typeof remove>, 'graphql' | 'body'> = line[name] ?? {};
+    const values = (request.body ?? request.graphql?.variables ?? {}) as Params;
+    const isStored = name !== 'create' && name !== 'update';
+    if (isStored && secretsIn(values).length > 0) issues.push([[name], 'this request is stored in the ledger, so it cannot contain a secret']);
+    if ((name === 'find' || name === 'read') && mayMutate(request.graphql?.query ?? ''))
+      issues.push([[name, 'graphql', 'query'], 'this request runs during a plan, so it cannot contain the word `mutation`']);
+    return [...issues, ...bodyPlaceholderIssues(line, name, JSON.stringify(values), isStored)];
+  });
+  if (line.if_match && (line.read?.path === undefined || line.update?.graphql || line.delete?.graphql))
+    found.push([['if_match'], '`if_match` needs `read.path`, which provides the ETag, and does not apply to GraphQL']);
+  return found;
+}
+
+function bodyPlaceholderIssues({ find, create, fields = {} }: Line, name: string, json: string, isStored: boolean): readonly ParamIssue[] {
+  if (name === 'create' && !create.graphql && create.send_fields !== false) return [];
+  const lacksId = name === 'find' || name === 'create' || (name === 'read' && !find);
+  if (lacksId && json.includes('"{id}"')) return [[[name], '`{id}` is not available in this request']];
+  return [...json.matchAll(/"\{fields\.([^"]+)\}"/g)]
+    .filter(([, used = '']) => isStored || !Object.hasOwn(fields, used))
+    .map(([, used]) => [[name], `\`{fields.${used}}\` must name one of \`fields\`, and works only in \`create\` and \`update\``]);
 }
 
 function sourceIssues({ find, read, update, delete: removal, destroy }: Line): readonly ParamIssue[] {
   const found: ParamIssue[] = [];
   if (!find && !read) found.push([[], 'set `find`, `read` or both, so that Lockkeeper can locate the object']);
   if (find && Object.keys(find.match).length === 0) found.push([['find', 'match'], 'add at least one field that identifies the object']);
-  if (!find && read && placeholdersIn(read.path).includes('id')) found.push([['read', 'path'], '`{id}` requires `find`']);
-  if (!read && update && update.path === undefined) found.push([['update'], 'set `update.path` or `read.path`']);
-  if (!read && destroy !== 'keep' && removal?.path === undefined) found.push([['delete'], 'set `delete.path`, `read.path` or `destroy: keep`']);
+  if (!find && read?.path && placeholdersIn(read.path).includes('id')) found.push([['read', 'path'], '`{id}` requires `find`']);
+  if (!read?.path && update && !update.path && !update.graphql) found.push([['update'], 'set `update.path` or `read.path`']);
+  if (!read?.path && destroy !== 'keep' && !removal?.path && !removal?.graphql) found.push([['delete'], 'set `delete.path`, `read.path` or `destroy: keep`']);
   return found;
 }
 
@@ -128,20 +179,13 @@ function placeholderIssues(line: Line): readonly ParamIssue[] {
   ];
 }
 
-/** Returns an error message for each placeholder that has no value. */
-export function checkPlaceholders(text: string, declared: readonly string[], takesId: boolean): readonly string[] {
-  return placeholdersIn(text).flatMap((name) => {
-    if (name === 'id') return takesId ? [] : ['`{id}` is not available in this path'];
-    return declared.includes(name) ? [] : [`${quoted(`{${name}}`)} has no value: add ${quoted(name)} to \`vars\``];
-  });
-}
-
 function outputIssues({ outputs = {}, ready, create }: Line): readonly ParamIssue[] {
   return Object.entries(outputs).flatMap(([name, given]): ParamIssue[] => {
     const at = ['outputs', name];
     if (name === 'id') return [[at, '`id` is a built-in output: rename this one']];
     if (typeof given === 'string' || given.once !== true) return [];
     if (given.sensitive !== true) return [[at, '`once` requires `sensitive: true`']];
+    if (create.graphql && create.graphql.data_path === undefined) return [[at, '`once` needs the create response: set `create.graphql.data_path`']];
     if (ready) return [[at, '`once` needs the create response, which `ready` discards: remove one of them']];
     return create.locate ? [[at, '`once` needs the create response, which `locate` ignores: remove one of them']] : [];
   });

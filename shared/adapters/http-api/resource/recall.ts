@@ -6,20 +6,25 @@ import { scalar } from '../../../plan/value-forms.ts';
 import { sha256 } from '../../params/digest.ts';
 import { sameJson } from '../../params/value-tree.ts';
 import { valueAt } from '../pointer.ts';
+import { paging } from './paging.ts';
+
+const operation = z.strictObject({ query: z.string(), errors_path: z.string().optional() });
+/** `variables` is JSON text. The path stored with a query only names it in messages. */
+const query = operation.extend({ variables: z.string() });
 
 /**
  * Stored in the ledger so that the object can be found, compared and deleted without the plan. Paths are expanded except for `{id}`. `fields`
  * has names only, no values.
  */
 const recallSchema = z.strictObject({
-  find: z
-    .strictObject({ path: z.string(), list_path: z.string(), match: z.record(z.string(), scalar), next: z.string().optional(), cursor_param: z.string() })
-    .optional(),
+  find: z.strictObject({ path: z.string(), list_path: z.string(), match: z.record(z.string(), scalar), ...paging.shape, graphql: query.optional() }).optional(),
   read: z.string().optional(),
+  read_graphql: query.optional(),
+  if_match: z.literal(true).optional(),
   item_path: z.string(),
   id_path: z.string().optional(),
   fields: z.array(z.string()),
-  remove: z.strictObject({ method: z.enum(['DELETE', 'POST']), path: z.string() }).optional(),
+  remove: z.strictObject({ method: z.enum(['DELETE', 'POST']), path: z.string(), body: z.string().optional(), graphql: operation.optional() }).optional(),
   gone: z.array(z.number()),
 });
 

@@ -2,38 +2,54 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../../errors/error.ts';
 import type { OpCall } from '../../../model/op/call.ts';
 import type { LiveResource, Previous } from '../../../model/op/resource.ts';
-import { apiOf } from '../api-block.ts';
-import { valueAt, withValueAt } from '../pointer.ts';
+import type { SendOptions } from '../graphql.ts';
+import { deepMerge, valueAt, withValueAt } from '../pointer.ts';
+import { sendWrite } from '../write.ts';
+import { fillTemplate } from './body-template.ts';
 import { type LiveObject, pathWith } from './locate.ts';
-import type { ResourceSpec } from './spec.ts';
+import { recallOf } from './recall.ts';
+import { providerId, writeObject } from './requests.ts';
+import { type DesiredField, isKept, type ResourceSpec } from './spec.ts';
 
 /**
  * Captures the managed fields as an update body that restores them. A PUT body includes the identifying fields and omits missing ones. Other
- * methods send missing fields as `null`.
+ * methods send missing fields as `null`. Returns undefined if the update is a template in which some managed field cannot be found.
  */
-export function captureFields({ update, match, fields }: ResourceSpec, { item }: LiveObject): Previous | undefined {
+export function captureFields({ update, match, fields }: ResourceSpec, { item, id }: LiveObject): Previous | undefined {
   if (update === undefined) return undefined;
-  const { method, path, contentType } = update;
+  const { method, path, contentType, graphql, sendsFields } = update;
+  const unbound = new Set(sendsFields ? [] : fields.filter(({ tree }) => !isKept(tree)));
+  const valueFor = (wanted: DesiredField): unknown => {
+    unbound.delete(wanted);
+    return valueAt(item, wanted.field) ?? null;
+  };
+  const template = fillTemplate(update.body ?? {}, { id, fields, valueFor });
+  if (unbound.size > 0) return undefined;
   const isPut = method === 'PUT';
   const named = isPut ? match.reduce<unknown>((body, { field, value }) => withValueAt(body, field, value), {}) : {};
   const held = fields.map(({ field }) => ({ field, value: valueAt(item, field) })).filter(({ value }) => !isPut || value !== undefined);
   const body = held.reduce<unknown>((partial, { field, value }) => withValueAt(partial, field, value ?? null), named);
-  return { secret: JSON.stringify(body), form: { method, path, ...(contentType === undefined ? {} : { contentType }) } };
+  // A GraphQL capture has no method, so that an older version refuses it.
+  const target = graphql ? { query: graphql.query, errors_path: graphql.errors_path ?? '' } : { method, path };
+  return { secret: JSON.stringify(deepMerge(sendsFields ? body : {}, template)), form: { ...target, ...(contentType === undefined ? {} : { contentType }) } };
 }
 
-const form = z.object({ method: z.enum(['PATCH', 'PUT', 'POST']), path: z.string(), contentType: z.string().optional() });
+const form = z.union([
+  z.object({ method: z.enum(['PATCH', 'PUT', 'POST']), path: z.string(), contentType: z.string().optional() }),
+  z
+    .object({ query: z.string(), errors_path: z.string() })
+    .transform(({ query, errors_path }) => ({ method: 'POST', path: '', graphql: { query, errors_path: errors_path || undefined } })),
+]);
 
 /** Sends the captured body. @throws LockkeeperError SEAL_UNREADABLE if its format is unknown. */
-export async function restoreFields({ id }: LiveResource, previous: Previous, call: OpCall): Promise<void> {
+export async function restoreFields(live: LiveResource, previous: Previous, call: OpCall): Promise<void> {
   const { data } = form.safeParse(previous.form);
   if (!data)
     throw new LockkeeperError({
       code: 'SEAL_UNREADABLE',
       message: 'Cannot restore the object: its previous values were saved by an incompatible Lockkeeper version.',
     });
-  const { method, path, contentType } = data;
-  const typed = contentType === undefined ? {} : { contentType };
-  const encoding = apiOf(call.provider).encoding ?? 'json';
-  const body: unknown = JSON.parse(previous.secret);
-  await call.http.send({ method, path: pathWith(path, id), body, encoding, ...typed, idempotent: method !== 'POST', answer: z.unknown() });
+  const endpoint = { ...data, path: pathWith(data.path, live.id) };
+  const send = (options: SendOptions) => sendWrite(call, endpoint, JSON.parse(previous.secret), { idempotent: data.method !== 'POST', ...options });
+  await writeObject(recallOf(live.recall, live.key), { id: providerId(live), hash: live.hash }, call, send);
 }

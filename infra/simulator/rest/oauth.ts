@@ -1,0 +1,13 @@
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+
+/** A client credentials grant (RFC 6749, 4.4). Any path serves as the token endpoint. */
+export const isTokenRequest = ({ method, text }: SimRequest): boolean =>
+  method === 'POST' && new URLSearchParams(text).get('grant_type') === 'client_credentials';
+
+/** Accepts any client that authenticates in the form or with HTTP Basic. */
+export function issueToken({ headers, text }: SimRequest): SimResponse {
+  const form = new URLSearchParams(text);
+  const authenticated = (form.get('client_id') && form.get('client_secret')) || /^basic \S+$/i.test(headers['authorization'] ?? '');
+  if (!authenticated) return { status: 401, body: { error: 'invalid_client' } };
+  return { status: 200, body: { access_token: 'at_7Qm2xVd9KpL4sZr8', token_type: 'Bearer', expires_in: 3600 } };
+}

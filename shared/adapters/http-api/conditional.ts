@@ -1,0 +1,40 @@
+import { z } from 'zod';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { OpCall, ProviderRequest } from '../../model/op/call.ts';
+import type { SendOptions } from './graphql.ts';
+import { statusOf } from './status-errors.ts';
+
+/** Write attempts before giving up on an object that another client keeps changing. */
+export const maxWrites = 3;
+
+/** Sends a GET and returns the body with one response header. */
+export async function getWithHeader(
+  call: Pick<OpCall, 'http'>,
+  target: Pick<ProviderRequest<unknown>, 'path' | 'query'>,
+  name: 'etag' | 'link',
+): Promise<{ readonly body: unknown; readonly header: string | undefined }> {
+  let header: string | undefined;
+  const onHeaders = (headers: Pick<Headers, 'get'>): void => {
+    header = headers.get(name) ?? undefined;
+  };
+  const body = await call.http.send({ method: 'GET', ...target, onHeaders, answer: z.unknown() });
+  return { body, header };
+}
+
+/**
+ * Sends a write with `If-Match` and returns false after a 412. It is not retried after a lost response, because it would conflict with itself.
+ * @throws LockkeeperError PROVIDER_RESPONSE if there is no ETag, rather than writing unconditionally.
+ */
+export async function writeIfMatch(etag: string | undefined, path: string, send: (options: SendOptions) => Promise<unknown>): Promise<boolean> {
+  if (!etag) {
+    const message = `The response from ${path} has no ETag header, so nothing was written. Remove \`if_match\` if the API does not support it.`;
+    throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message, details: { path } });
+  }
+  try {
+    await send({ headers: { 'if-match': etag }, idempotent: false });
+    return true;
+  } catch (thrown) {
+    if (statusOf(thrown) === 412) return false;
+    throw thrown;
+  }
+}

@@ -1,0 +1,55 @@
+/** Parameter schemas and checks shared by the HTTP ops. */
+import { z } from 'zod';
+import { quoted } from '../../errors/quoted.ts';
+import { scalar, value } from '../../plan/value-forms.ts';
+import { valueTree } from '../params/value-tree.ts';
+import { rootField } from './graphql-document.ts';
+import { placeholdersIn } from './placeholders.ts';
+import { isField } from './pointer.ts';
+
+export type ParamIssue = readonly [at: readonly string[], message: string];
+
+export const path = z.string().regex(/^\/(?!\/)[^\s#]*$/, 'a path must start with a single `/` and contain no whitespace or `#`');
+export const field = z.string().refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
+export const fieldName = z.string().min(1).refine(isField, 'expected a field name or a JSON Pointer such as `/data/id`');
+export const contentType = z.string().regex(/^[a-z]+\/[a-z0-9.+-]+$/i, 'expected a media type, such as `application/merge-patch+json`');
+export const apiName = z.string().min(1).meta({ description: 'Name of an API under `providers.http`.' });
+export const variables = z
+  .record(z.string().regex(/^[a-z][a-z0-9_]*$/, 'a variable name must start with a letter and contain only lowercase letters, digits and `_`'), value(scalar))
+  .meta({ description: 'Values for `{name}` placeholders in paths, URL-encoded on use. `{id}` is reserved for the object’s ID.' });
+export const statuses = z.array(z.int().min(400).max(599));
+export const body = z.record(z.string(), valueTree);
+export const outputName = z.string().regex(/^[a-z][a-z0-9_]*$/, 'an output name must start with a letter and contain only lowercase letters, digits and `_`');
+export const idempotencyKey = z.union([z.literal(true), z.string().regex(/^[A-Za-z][A-Za-z0-9-]*$/)]);
+export const ifMatch = z.boolean().meta({ description: 'Sends the ETag of the last read as `If-Match`, so that a concurrent edit is not overwritten.' });
+
+export const graphql = z
+  .strictObject({
+    query: z
+      .string()
+      .refine((text) => rootField(text) !== undefined, 'expected a GraphQL operation, such as `query { viewer { id } }`')
+      .refine((text) => !text.includes('${'), 'a GraphQL document cannot be a template: pass the value in `variables`'),
+    variables: body.optional(),
+    data_path: field.optional(),
+    errors_path: fieldName.optional(),
+    idempotent: z.boolean().optional(),
+  })
+  .meta({ description: 'A GraphQL operation, posted to `base_url`. Replaces the method, path and body.' });
+
+const restKeys = ['method', 'path', 'url', 'body', 'content_type', 'send_fields', 'link_header'];
+
+/** Checks that a request is either REST or GraphQL. */
+export function requestIssues(name: string, request: object | undefined, needsPath: boolean): readonly ParamIssue[] {
+  if (request === undefined) return [];
+  if ('graphql' in request)
+    return restKeys.filter((key) => key in request).map((key) => [[name, key], `${quoted(key)} does not apply to a GraphQL request: remove it`]);
+  return needsPath && !('path' in request) ? [[[name], 'set `path` or `graphql`']] : [];
+}
+
+/** Returns an error message for each placeholder that has no value. */
+export function checkPlaceholders(text: string, declared: readonly string[], takesId: boolean): readonly string[] {
+  return placeholdersIn(text).flatMap((name) => {
+    if (name === 'id' && !declared.includes(name)) return takesId ? [] : ['`{id}` is not available in this path'];
+    return declared.includes(name) ? [] : [`${quoted(`{${name}}`)} has no value: add ${quoted(name)} to \`vars\``];
+  });
+}
