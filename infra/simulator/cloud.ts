@@ -1,3 +1,4 @@
+import { byProvider } from './api-urls.ts';
 import { providerDefinitions } from './provider-table.ts';
 import { demoSeed } from './seed.ts';
 import { load, save } from './state/file.ts';
@@ -6,7 +7,7 @@ import type { Exchange } from './wire/exchange.ts';
 import type { LoggedRequest } from './wire/log.ts';
 import type { SimRequest, SimResponse } from './wire/message.ts';
 import { route } from './wire/router.ts';
-import { type Provider, providers } from './wire/rule.ts';
+import type { Provider } from './wire/rule.ts';
 import { emptyRulebook, matchRules } from './wire/rulebook.ts';
 import type { Backend } from './wire/server.ts';
 
@@ -28,7 +29,7 @@ type HeldRequest = (go: boolean) => void;
 
 /** The simulator's state, request log and fault rules. */
 export class Cloud {
-  readonly urls = Object.fromEntries(providers.map((name) => [name, ''])) as Record<Provider, string>;
+  readonly urls = byProvider(() => '');
   readonly log: LoggedRequest[] = [];
   book = emptyRulebook();
   held: HeldRequest[] = [];

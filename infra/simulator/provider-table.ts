@@ -1,10 +1,14 @@
 import { clerkError } from './clerk/errors.ts';
 import { clerkRoutes } from './clerk/routes.ts';
+import { cloudflareError, cloudflareRoutes } from './cloudflare/routes.ts';
 import { refuseGitHub } from './github/auth.ts';
 import { githubError } from './github/errors.ts';
 import { githubRoutes } from './github/routes.ts';
+import { launchDarklyError, launchDarklyRoutes, refuseLaunchDarkly } from './launchdarkly/routes.ts';
 import { neonError } from './neon/errors.ts';
 import { neonRoutes } from './neon/routes.ts';
+import { netlifyError } from './netlify/errors.ts';
+import { netlifyRoutes } from './netlify/routes.ts';
 import { refuseRest, restError, restRoutes } from './rest/routes.ts';
 import { refuseSlack, slackRefusal, slackRoutes } from './slack/routes.ts';
 import type { SimContext } from './state/world.ts';
@@ -43,6 +47,14 @@ export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>>
     error: (status, message, code = 'internal_clerk_error') => clerkError(status, code, message),
     refuse: unlessBearer(() => clerkError(401, 'authentication_invalid', 'Unable to authenticate the request')),
   },
+  netlify: { prefix: '/api/v1', routes: netlifyRoutes, error: netlifyError, refuse: unlessBearer(() => netlifyError(401, 'Access Denied')) },
+  cloudflare: {
+    prefix: '/client/v4',
+    routes: cloudflareRoutes,
+    error: (status, message) => cloudflareError(status, message),
+    refuse: unlessBearer(() => cloudflareError(403, 'Authentication error', 10_000)),
+  },
+  launchdarkly: { prefix: '/api/v2', routes: launchDarklyRoutes, error: launchDarklyError, refuse: refuseLaunchDarkly },
   github: {
     prefix: '',
     routes: githubRoutes,

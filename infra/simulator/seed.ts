@@ -1,3 +1,6 @@
+import { demoCloudflare } from './cloudflare/state.ts';
+import { demoLaunchDarkly } from './launchdarkly/state.ts';
+import { demoNetlify } from './netlify/state.ts';
 import { emptyRest } from './rest/state.ts';
 import { demoSlack } from './slack/state.ts';
 import type { SimState } from './state/world.ts';
@@ -112,6 +115,9 @@ export function demoSeed(): SimState {
         },
       ],
     },
+    launchdarkly: demoLaunchDarkly(),
+    cloudflare: demoCloudflare(),
+    netlify: demoNetlify(),
     rest: emptyRest(),
     slack: demoSlack(),
   };

@@ -47,7 +47,7 @@ export function opBinder(settings: HttpSettings): BindOp {
         ...http,
         adapter: op.adapter,
         ...(op.connection ? userDefinedTarget(url, simulatedApis, settings.fetch ?? fetchPublic) : { baseUrl: url }),
-        authorize: simulatedApis === undefined || op.connection ? authorize : { ...authorize, ...simulatedPush(binding) },
+        authorize,
         credential,
         guard: binding.guard,
         clock,
@@ -58,13 +58,11 @@ export function opBinder(settings: HttpSettings): BindOp {
       http: token ? withAccessToken(api, { request: token, endpoint: clientFor(token.url, {}), registerSecret, now }) : api,
       provider: binding.provider,
       context: binding.context,
+      ...(simulatedApis !== undefined && { simulated: true }),
       now,
     };
   };
 }
-
-/** A real host learns of a commit from git. A fake has to be told, so that it can build it. */
-const simulatedPush = ({ context }: Binding): Record<string, string> => ({ 'x-simulated-push': `${context.sha}#${context.pullRequest ?? ''}` });
 
 /** Shared across the process to reuse connections. */
 const sharedPublicFetch = publicFetch();

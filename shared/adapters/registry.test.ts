@@ -10,9 +10,9 @@ describe('the registry', () => {
   });
 
   it('lists adapters and ops for error messages', () => {
-    expect(registry.adapters()).toEqual(['clerk', 'http', 'manual', 'neon', 'pulumi', 'terraform', 'vercel']);
+    expect(registry.adapters()).toEqual(['clerk', 'cloudflare', 'http', 'launchdarkly', 'manual', 'neon', 'netlify', 'pulumi', 'terraform', 'vercel']);
     expect(registry.ops('vercel')).toEqual(['deploy', 'env', 'promote']);
-    expect(registry.ops('netlify')).toEqual([]);
+    expect(registry.ops('unknown')).toEqual([]);
   });
 
   it('refuses two ops of one name', () => {

@@ -1,11 +1,14 @@
 import { adapters } from '../../adapters.ts';
 import type { Op, OpRegistry } from '../model/op/op.ts';
 import { redirectAllow } from './clerk/redirect-allow.ts';
+import { pagesEnv } from './cloudflare/pages-env.ts';
 import { action } from './http-api/action/action.ts';
 import { listItem } from './http-api/list-item/list-item.ts';
 import { resource } from './http-api/resource/resource.ts';
+import { flagTarget } from './launchdarkly/flag-target.ts';
 import { step } from './manual/step.ts';
 import { branch } from './neon/branch.ts';
+import { netlifyEnv } from './netlify/env.ts';
 import { stack } from './pulumi/stack.ts';
 import { root } from './terraform/root.ts';
 import { deploy } from './vercel/deploy.ts';
@@ -34,6 +37,9 @@ export const registry: OpRegistry = createRegistry([
   deploy,
   promote,
   redirectAllow,
+  netlifyEnv,
+  pagesEnv,
+  flagTarget,
   resource,
   listItem,
   action as Op,

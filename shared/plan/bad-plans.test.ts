@@ -239,7 +239,7 @@ const opsAndBlocks: readonly BadPlan[] = [
   ],
   [
     'names an adapter of a later version',
-    withLines('  - id: n\n    adapter: netlify\n    op: env\n'),
+    withLines('  - id: n\n    adapter: xata\n    op: branch\n'),
     'ADAPTER_UNKNOWN',
     7,
     14,
@@ -247,7 +247,7 @@ const opsAndBlocks: readonly BadPlan[] = [
   ],
   [
     'names an adapter of a later version',
-    withLines('  - id: n\n    adapter: netlify\n    op: env\n    title: Call\n'),
+    withLines('  - id: n\n    adapter: xata\n    op: branch\n    title: Call\n'),
     'ADAPTER_UNKNOWN',
     7,
     14,

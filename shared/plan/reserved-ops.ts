@@ -1,8 +1,8 @@
 /** Adapters and ops that the plan format defines but this version does not implement. They are reported as unavailable rather than misspelled. */
 export const reservedOps: Readonly<Record<string, readonly string[]>> = {
-  cloudflare: ['pages_env'],
-  launchdarkly: ['flag_target'],
-  netlify: ['env'],
+  algolia: ['index'],
+  digitalocean: ['app'],
+  xata: ['branch'],
   planetscale: ['branch', 'password'],
   supabase: ['branch', 'auth_redirect'],
 };

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { adapters } from '../../adapters.ts';
 import { describeOpContract, type OpTrial } from '../../infra/adapter-testing/op-contract.ts';
+import { demoPages } from '../../infra/simulator/cloudflare/state.ts';
+import { demoFlags } from '../../infra/simulator/launchdarkly/state.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
 import { registry } from '../../shared/adapters/registry.ts';
@@ -105,6 +107,21 @@ const candidates: readonly Candidate[] = [
     params: { api: 'config', parent: { path: '/config', method: 'PATCH' }, shape: 'delimited', list_path: '/hosts', item: 'pr-7.example' },
     arrange: (sim) => void sim.control.edit('rest.put', { path: '/api.config.example/config', body: { hosts: 'a.example, b.example' } }),
   },
+  {
+    adapter: 'netlify',
+    op: 'env',
+    provider: { site: 'storefront.netlify.app' },
+    params: { values: { NOTE: { secret: 'env://NOTE' }, LEVEL: 3 } },
+    secrets: { 'env://NOTE': 'correct-horse-battery' },
+  },
+  {
+    adapter: 'cloudflare',
+    op: 'pages_env',
+    provider: demoPages,
+    params: { vars: { NOTE: { secret: 'env://NOTE' }, LEVEL: 3 } },
+    secrets: { 'env://NOTE': 'correct-horse-battery' },
+  },
+  { adapter: 'launchdarkly', op: 'flag_target', provider: demoFlags, params: { flag: 'new-checkout', context_kind: 'url', key: 'https://pr-7.acme.example' } },
   { adapter: 'clerk', op: 'redirect_allow', provider: {}, params: { url: 'https://pr-7.acme.example/sso-callback' } },
 ];
 

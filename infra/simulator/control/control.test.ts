@@ -142,12 +142,12 @@ describe('the control endpoint', () => {
       sendRequest('POST', `${sim.controlUrl}/settings`, { neon: { pagesize: 3 } }),
       sendRequest('POST', `${sim.controlUrl}/edit`, { edit: 'neon.renam' }),
       sendRequest('POST', `${sim.controlUrl}/edit`, { edit: 'neon.rename', branch: 'main', two: 'b' }),
-      sendRequest('GET', `${sim.controlUrl}/writes?provider=netlify`),
+      sendRequest('GET', `${sim.controlUrl}/writes?provider=nowhere`),
       sendRequest('POST', `${sim.controlUrl}/explode`),
     ]);
     expect(answers.map((answer) => answer.status)).toEqual([400, 400, 400, 400, 400, 400]);
     const errors = answers.map((answer) => String(at(answer.json, 'error')));
-    for (const [index, word] of ['latncyMs', 'pagesize', 'neon.rename', 'two', 'netlify', 'POST /_control/explode'].entries())
+    for (const [index, word] of ['latncyMs', 'pagesize', 'neon.rename', 'two', 'nowhere', 'POST /_control/explode'].entries())
       expect(errors[index]).toContain(word);
     expect(at(answers[0]?.json, 'commands', 'POST /_control/rules')).toContain('latencyMs');
   });

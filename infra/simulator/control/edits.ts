@@ -1,11 +1,23 @@
 import type { z } from 'zod';
 import { clerkEdits } from '../clerk/edits.ts';
+import { cloudflareEdits } from '../cloudflare/edits.ts';
 import { githubEdits } from '../github/edits.ts';
+import { launchDarklyEdits } from '../launchdarkly/edits.ts';
 import { neonEdits } from '../neon/edits.ts';
+import { netlifyEdits } from '../netlify/edits.ts';
 import { restEdits } from '../rest/edits.ts';
 import { vercelEdits } from '../vercel/edits.ts';
 
-export const edits = { ...neonEdits, ...vercelEdits, ...clerkEdits, ...githubEdits, ...restEdits } as const;
+export const edits = {
+  ...neonEdits,
+  ...vercelEdits,
+  ...clerkEdits,
+  ...netlifyEdits,
+  ...cloudflareEdits,
+  ...launchDarklyEdits,
+  ...githubEdits,
+  ...restEdits,
+} as const;
 
 export type EditName = keyof typeof edits;
 export type EditInput<Name extends EditName> = z.input<(typeof edits)[Name]['input']>;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { buildOutcomes } from '../netlify/state.ts';
 import type { SimState } from '../state/world.ts';
 
 const pageSize = z.int().min(1).optional();
@@ -26,6 +27,9 @@ export const settingsSchema = z.strictObject({
     })
     .optional(),
   clerk: z.strictObject({ pageSize, envelope: z.boolean().optional() }).optional(),
+  netlify: z.strictObject({ unknownProjects, outcome: z.enum(buildOutcomes).optional(), outcomeMs: z.number().min(0).optional() }).optional(),
+  cloudflare: z.strictObject({ unknownProjects }).optional(),
+  launchdarkly: z.strictObject({ unknownProjects, critical: z.array(z.string()).optional(), requireApproval: z.array(z.string()).optional() }).optional(),
   github: z.strictObject({ pageSize }).optional(),
   rest: z
     .strictObject({

@@ -1,6 +1,9 @@
 import type { ClerkState } from '../clerk/state.ts';
+import type { CloudflareState } from '../cloudflare/state.ts';
 import type { GitHubState } from '../github/state.ts';
+import type { LaunchDarklyState } from '../launchdarkly/state.ts';
 import type { NeonState } from '../neon/state.ts';
+import type { NetlifyState } from '../netlify/state.ts';
 import type { RestState } from '../rest/state.ts';
 import type { SlackState } from '../slack/state.ts';
 import type { VercelState } from '../vercel/state.ts';
@@ -14,6 +17,9 @@ export interface SimState {
   readonly neon: NeonState;
   readonly vercel: VercelState;
   readonly clerk: ClerkState;
+  readonly netlify: NetlifyState;
+  readonly cloudflare: CloudflareState;
+  readonly launchdarkly: LaunchDarklyState;
   readonly github: GitHubState;
   readonly rest: RestState;
   readonly slack: SlackState;

@@ -4,7 +4,8 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs, Previous, Reading, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
-import { scalar, value } from '../../plan/value-forms.ts';
+import { value } from '../../plan/value-forms.ts';
+import { variableMap } from '../params/named-variable.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
 import { applyVariables } from './env-apply.ts';
@@ -31,10 +32,6 @@ import {
 } from './variable.ts';
 import { deleteVariable, findVariable, listVariables, updateVariable, withCustomTarget } from './variable-requests.ts';
 
-const variableName = z
-  .string()
-  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: 'a variable name must contain only letters, digits and underscores, and cannot start with a digit' });
-
 /**
  * `vercel.env`: environment variables of one target, for one branch or all. After the run's last write, an existing deployment of the commit
  * is rebuilt (P8). Outputs become available when that deployment is ready.
@@ -54,7 +51,7 @@ export const env: Op<LiveVariables> = {
     custom_environment: customEnvironment,
     sensitive: sensitiveParam,
     branch: value(z.string()).optional().describe('Git branch, or `*` for all branches. Preview target only. Default: the current branch.'),
-    values: z.record(variableName, value(scalar)).default({}).describe('Variable values by name.'),
+    values: variableMap.default({}).describe('Variable values by name.'),
   }),
   outputs: {
     preview_url: { available: 'external', event: 'deploy', about: "URL of the commit's latest deployment." },

@@ -110,10 +110,11 @@ const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
 /**
  * Whether a live resource is the one that an intent started to create (P4). It is if its state matches the expected or previously recorded
  * fingerprint, or if it is no older than the intent. Times are compared in whole seconds, as providers report them.
+ * An opaque value offers neither test. It counts as ours, because it was absent when the intent was recorded.
  */
 export function matchesIntent(intent: Entry, live: LiveResource, found: Fingerprint | undefined): boolean {
   const wasOurs = intent.fingerprint !== undefined && found !== undefined && compareFingerprints(intent.fingerprint, found) === 'same';
-  if (wasOurs || matchesPendingWrite(intent, found)) return true;
+  if (wasOurs || live.opaque || matchesPendingWrite(intent, found)) return true;
   if (live.createdAt === undefined || intent.begunAt === undefined) return false;
   // mutation-point: intent.created-after
   return live.createdAt >= Math.floor(intent.begunAt / 1000) * 1000;
@@ -128,7 +129,8 @@ function isInterruptedHiddenWrite({ foretells, begunAt }: Entry, { unreadable }:
 }
 
 /** Whether a write that began at `begunAt` (epoch ms) can be the resource's last one. */
-export function isWrittenAround(begunAt: number | undefined, { changedAt }: LiveResource): boolean {
+export function isWrittenAround(begunAt: number | undefined, { changedAt, opaque }: LiveResource): boolean {
+  if (opaque) return begunAt !== undefined;
   if (begunAt === undefined || changedAt === undefined) return false;
   return changedAt >= Math.floor(begunAt / 1000) * 1000 && changedAt <= begunAt + maxWriteMs;
 }

@@ -35,7 +35,7 @@ import {
 } from './once-outputs.ts';
 import { readOwnership } from './ownership.ts';
 import { withReplacements } from './replace.ts';
-import { compareWithLastWrite, writtenFingerprints } from './rotation.ts';
+import { compareWithLastWrite, lastWriteOf, writtenFingerprints } from './rotation.ts';
 
 /** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
 export async function inspect(job: InspectContext): Promise<Inspection> {
@@ -94,7 +94,7 @@ async function gatherEvidence(
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: wanted.key };
   const live = reading.resources.find((resource) => resource.key === wanted.key);
   const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor }, identity);
-  const change = compareWithLastWrite(ports, wanted, live, known);
+  const change = compareWithLastWrite(ports, wanted, live, await lastWriteOf(ports, identity, live, known));
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   const evidence: Evidence = {
     op,

@@ -1,8 +1,10 @@
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
-import type { OwnershipState } from './ownership.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { entryOf, type OwnershipState } from './ownership.ts';
 
 type Keyed = Pick<WorkerPorts, 'keys'>;
 
@@ -30,17 +32,23 @@ export function writtenFingerprints(
 const hiddenWriteFingerprint = ({ keys }: Keyed, change: ResourceChange, live: LiveResource): Fingerprint | undefined =>
   change.hash === undefined || change.hash === live.hash ? undefined : fingerprint(keys.fingerprint, change.hash);
 
+/** The entry that records the last write. Scopes can share an opaque value, so there the owner's entry counts. */
+export async function lastWriteOf(
+  { table }: WorkerPorts,
+  identity: Identity,
+  live: LiveResource | undefined,
+  { entry, owner }: OwnershipState,
+): Promise<Entry | undefined> {
+  if (owner.by !== 'other') return entry;
+  return live?.opaque && entryOf(await readLedgerLine(table, owner.scope, owner.line), identity);
+}
+
 /**
  * Diffs a hidden value against the ledger. It is unchanged if the planned value matches our last write and the resource has not been written
  * since. A rotated secret is a change.
  */
-export function compareWithLastWrite(
-  { keys }: Keyed,
-  change: ResourceChange,
-  live: LiveResource | undefined,
-  { entry, owner }: OwnershipState,
-): ResourceChange {
-  if (change.unreadable !== true || change.hash === undefined || !live || owner.by !== 'us') return change;
+export function compareWithLastWrite({ keys }: Keyed, change: ResourceChange, live: LiveResource | undefined, entry: Entry | undefined): ResourceChange {
+  if (change.unreadable !== true || change.hash === undefined || !live) return change;
   if (!entry?.wrote || !entry.fingerprint || entry.foretells || entry.id !== live.id) return change;
   const untouched = compareFingerprints(entry.fingerprint, fingerprint(keys.fingerprint, live.hash)) === 'same';
   const wanted = compareFingerprints(entry.wrote, fingerprint(keys.fingerprint, change.hash)) === 'same';

@@ -33,7 +33,7 @@ export async function evaluateOriginalRestore(
   if (!live) return { says: 'gone' };
   if (live.moved) return { says: 'moved outside Lockkeeper, left unchanged' };
   const found = fingerprint(ports.keys.fingerprint, live.hash);
-  if (compareFingerprints(original.of, found) === 'same')
+  if (!live.opaque && compareFingerprints(original.of, found) === 'same')
     return { says: original.id === live.id ? 'already has its original value' : 'recreated outside Lockkeeper, left unchanged' };
   // mutation-point: original.restore-if-unchanged
   if (original.id !== live.id || !isOurs(entry, found)) return { says: 'changed outside Lockkeeper, left unchanged' };

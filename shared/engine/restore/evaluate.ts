@@ -43,7 +43,8 @@ export async function evaluateRestore(context: LedgerReadContext, entry: Entry):
   if (!live || live.moved) return { do: 'leave', reason: live ? 'moved outside Lockkeeper' : 'deleted outside Lockkeeper' };
   const found = fingerprint(ports.keys.fingerprint, live.hash);
   const confirmed = previous.after !== undefined && compareFingerprints(previous.after, found) === 'same';
-  if (!confirmed && compareFingerprints(previous.before, found) === 'same') return { do: 'record', previous, live };
+  // An opaque value looks the same whether or not an interrupted write arrived, so it is written back either way.
+  if (!confirmed && !live.opaque && compareFingerprints(previous.before, found) === 'same') return { do: 'record', previous, live };
   const interrupted = matchesPendingWrite(entry, found) || (live.writeOnly === true && isWrittenAround(previous.pendingSince, live));
   if (!confirmed && !interrupted) return { do: 'leave', reason: 'changed since the run wrote it' };
   const { sealed, sources, restoring } = previous;

@@ -67,5 +67,7 @@ export interface OpCall {
   readonly begun?: ReadonlySet<string>;
   /** Set when planning an op that {@link Op.promotes}, if an earlier line writes something that needs a new build. */
   readonly redeployPlanned?: true;
+  /** Requests go to the simulator, which may need to be told what a real account would already hold. */
+  readonly simulated?: true;
   now(): number;
 }

@@ -1,3 +1,4 @@
+import { byProvider } from '../../../infra/simulator/api-urls.ts';
 import { providerDefinitions } from '../../../infra/simulator/provider-table.ts';
 import { description } from '../../../infra/simulator/published/conform.ts';
 import type { Exchange } from '../../../infra/simulator/wire/exchange.ts';
@@ -17,15 +18,15 @@ export interface Verdict {
   readonly unchecked: readonly string[];
 }
 
+const noSpec: SpecValidator = { request: () => 'unchecked', answer: () => 'unchecked' };
+
 export async function loadValidators(): Promise<Readonly<Record<Provider, SpecValidator>>> {
   return {
+    ...byProvider(() => noSpec),
     github: openapiValidator(description('github')),
     neon: openapiValidator(description('neon')),
     clerk: openapiValidator(description('clerk')),
     vercel: await vercelValidator(),
-    // Slack and the generic API have no current spec.
-    slack: { request: () => 'unchecked', answer: () => 'unchecked' },
-    rest: { request: () => 'unchecked', answer: () => 'unchecked' },
   };
 }
 

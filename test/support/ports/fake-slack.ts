@@ -1,3 +1,4 @@
+import { byProvider } from '../../../infra/simulator/api-urls.ts';
 import { demoSeed } from '../../../infra/simulator/seed.ts';
 import { refuseSlack, slackRoutes } from '../../../infra/simulator/slack/routes.ts';
 import { demoSlack, type Message, type SlackState } from '../../../infra/simulator/slack/state.ts';
@@ -61,7 +62,11 @@ export function fakeSlack(clock: ManualClock): FakeSlack {
     const headers = Object.fromEntries(new Headers(init.headers));
     const text = String(init.body ?? '');
     const request: SimRequest = { method: 'POST', path, query: new URLSearchParams(), headers, text, body: jsonOf(text), params: {} };
-    const at = scene(world, clock.now(), { neon: '', vercel: '', clerk: '', github: '', rest: '', slack: '' });
+    const at = scene(
+      world,
+      clock.now(),
+      byProvider(() => ''),
+    );
     return refuseSlack(request) ?? route(slackRoutes, 'POST', path)?.handler(request, at) ?? { status: 200, body: { ok: false, error: 'unknown_method' } };
   }
 

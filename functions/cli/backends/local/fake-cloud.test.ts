@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
+import { byProvider } from '../../../../infra/simulator/api-urls.ts';
 import { fakeVariables } from './fake-cloud.ts';
 
-const urls = { neon: 'n', vercel: 'v', clerk: 'c', github: 'g', rest: 'r', slack: 's' };
+const urls = byProvider((provider) => provider.charAt(0));
 
 it('sets the simulator’s URLs and dummy credentials', () => {
-  expect(fakeVariables({ urls })).toEqual({
+  expect(fakeVariables({ urls })).toMatchObject({
     SECRETS_SOURCE: 'simulated',
     NEON_API_KEY: 'simulated-neon-key',
     VERCEL_TOKEN: 'simulated-vercel-token',

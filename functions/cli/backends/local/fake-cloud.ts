@@ -9,6 +9,9 @@ const buildMs = 1_500;
 export async function startFakeCloud(folder: string): Promise<Sim> {
   const sim = await startSim({ file: join(folder, 'cloud.json') });
   sim.control.set({
+    netlify: { unknownProjects: 'make', outcome: 'ready', outcomeMs: buildMs },
+    cloudflare: { unknownProjects: 'make' },
+    launchdarkly: { unknownProjects: 'make' },
     neon: { unknownProjects: 'make' },
     vercel: { unknownProjects: 'make', anyBranch: true, builds: 'auto', outcome: 'READY', outcomeMs: buildMs },
   });
@@ -22,6 +25,9 @@ export function fakeVariables({ urls }: Pick<Sim, 'urls'>): Record<string, strin
     NEON_API_KEY: 'simulated-neon-key',
     VERCEL_TOKEN: 'simulated-vercel-token',
     CLERK_SECRET_KEY: 'simulated-clerk-key',
+    NETLIFY_AUTH_TOKEN: 'simulated-netlify-token',
+    CLOUDFLARE_API_TOKEN: 'simulated-cloudflare-token',
+    LAUNCHDARKLY_ACCESS_TOKEN: 'simulated-launchdarkly-token',
     ...apiUrls(urls),
     SIMULATED_APIS_URL: urls.rest,
   };

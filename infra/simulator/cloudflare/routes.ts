@@ -1,0 +1,67 @@
+/**
+ * Cloudflare's API for Pages projects.
+ *
+ * - Variables are `{type, value}` or null, under `deployment_configs.<environment>.env_vars`. From the official SDK's types.
+ * - A PATCH merges by name, and null deletes. An untouched `env_vars` is null. From users' reports.
+ * - A secret's value is never returned, so sending it back blanks it. From terraform-provider-cloudflare's pull request 2083.
+ * - A PATCH without `wrangler_config_hash` clears it. From a user's report.
+ * - 1,200 requests in five minutes. Documented. Error codes and texts are not verified.
+ */
+import { z } from 'zod';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { rateLimited } from '../wire/rate-limit.ts';
+import { newProject, type PagesConfig, type PagesProject } from './state.ts';
+
+export const cloudflareError = (status: number, message: string, code = 8_000_000): SimResponse => ({
+  status,
+  body: { success: false, errors: [{ code, message }], messages: [], result: null },
+});
+
+const variable = z.object({ type: z.enum(['plain_text', 'secret_text']).default('plain_text'), value: z.string() });
+const configPatch = z.object({ env_vars: z.record(z.string(), variable.nullable()).default({}), wrangler_config_hash: z.string().optional() });
+const projectPatch = z.object({ deployment_configs: z.strictObject({ preview: configPatch.optional(), production: configPatch.optional() }) });
+
+export const cloudflareRoutes = rateLimited<SimContext>(
+  { 'GET /accounts/:account/pages/projects/:name': onProject(show), 'PATCH /accounts/:account/pages/projects/:name': onProject(patch) },
+  {
+    requests: 1_200,
+    windowMs: 300_000,
+    refuse: (resetAt, now) => ({ ...cloudflareError(429, 'Too many requests', 971), headers: { 'retry-after': String(Math.ceil((resetAt - now) / 1000)) } }),
+  },
+);
+
+function onProject(handle: (project: PagesProject, request: SimRequest) => SimResponse) {
+  return (request: SimRequest, { world: { cloudflare } }: SimContext): SimResponse => {
+    const { account = '', name = '' } = request.params;
+    const find = () => cloudflare.projects.find((one) => one.account === account && one.name === name);
+    if (!find() && cloudflare.settings.unknownProjects === 'make') cloudflare.projects.push(newProject(account, name));
+    const project = find();
+    return project ? handle(project, request) : cloudflareError(404, 'Project not found.', 8_000_007);
+  };
+}
+
+function show({ name, configs }: PagesProject): SimResponse {
+  const deployment_configs = { preview: configShape(configs.preview), production: configShape(configs.production) };
+  return {
+    status: 200,
+    body: { success: true, errors: [], messages: [], result: { name, subdomain: `${name}.pages.dev`, production_branch: 'main', deployment_configs } },
+  };
+}
+
+function configShape(config: PagesConfig): unknown {
+  const shown = Object.entries(config.env_vars).map(([name, { type, value }]) => [name, { type, value: type === 'secret_text' ? '' : value }]);
+  return { ...config, env_vars: shown.length === 0 ? null : Object.fromEntries(shown), fail_open: true };
+}
+
+function patch(project: PagesProject, request: SimRequest): SimResponse {
+  const { data } = projectPatch.safeParse(request.body);
+  if (!data) return cloudflareError(400, 'The request body is invalid.', 8_000_006);
+  for (const target of ['preview', 'production'] as const) {
+    const given = data.deployment_configs[target];
+    if (!given) continue;
+    const merged = Object.entries({ ...project.configs[target].env_vars, ...given.env_vars });
+    project.configs[target] = { ...given, env_vars: Object.fromEntries(merged.flatMap(([name, stored]) => (stored ? [[name, stored]] : []))) };
+  }
+  return show(project);
+}

@@ -1,0 +1,26 @@
+export interface PagesConfig {
+  env_vars: Record<string, { readonly type: 'plain_text' | 'secret_text'; readonly value: string }>;
+  wrangler_config_hash?: string | undefined;
+}
+
+export interface PagesProject {
+  readonly account: string;
+  readonly name: string;
+  readonly configs: Record<'preview' | 'production', PagesConfig>;
+}
+
+export interface CloudflareState {
+  readonly settings: { unknownProjects: 'refuse' | 'make' };
+  readonly projects: PagesProject[];
+}
+
+export const demoPages = { account: '5f1d0c9e8b7a46352413f0e9d8c7b6a5', project: 'storefront' } as const;
+export const newProject = (account: string, name: string): PagesProject => ({
+  account,
+  name,
+  configs: { preview: { env_vars: {} }, production: { env_vars: {} } },
+});
+export const demoCloudflare = (): CloudflareState => ({
+  settings: { unknownProjects: 'refuse' },
+  projects: [newProject(demoPages.account, demoPages.project)],
+});

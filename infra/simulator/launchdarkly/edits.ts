@@ -1,0 +1,28 @@
+import { z } from 'zod';
+import { edit } from '../control/edit.ts';
+import { findOrThrow } from '../control/lookup.ts';
+import { demoFlags, newFlag } from './state.ts';
+
+const where = z.strictObject({ project: z.string().default(demoFlags.project), flag: z.string().default('new-checkout') });
+const target = where.extend({
+  environment: z.string().default(demoFlags.environment),
+  kind: z.string().default('user'),
+  key: z.string(),
+  variation: z.int().min(0).nullable(),
+});
+
+/** Simulated user actions at LaunchDarkly. */
+export const launchDarklyEdits = {
+  'launchdarkly.flag': edit(where.extend({ variations: z.array(z.strictObject({ name: z.string().optional(), value: z.unknown() })) }), (input, { world }) => {
+    world.launchdarkly.flags.push(newFlag(input.project, input.flag, input.variations));
+    return {};
+  }),
+  /** `variation` is an index. Null removes the target. */
+  'launchdarkly.target': edit(target, ({ project, flag, environment, kind, key, variation }, { world }) => {
+    const { environments } = findOrThrow(`flag ${flag}`, world.launchdarkly.flags, (one) => one.project === project && one.key === flag);
+    const [, config] = findOrThrow(`environment ${environment}`, Object.entries(environments), ([name]) => name === environment);
+    config.targets = config.targets.filter((one) => one.kind !== kind || one.key !== key);
+    if (variation !== null) config.targets.push({ kind, key, variation });
+    return {};
+  }),
+} as const;

@@ -1,0 +1,55 @@
+import { alphanumeric } from '../state/ids.ts';
+import { iso, type SimContext } from '../state/world.ts';
+import { numberOf, type SimRequest, type SimResponse } from '../wire/message.ts';
+import { netlifyError } from './errors.ts';
+import type { NetlifyDeploy, NetlifySite } from './state.ts';
+
+export function addDeploy(scene: SimContext, site: NetlifySite, source: Pick<NetlifyDeploy, 'sha' | 'branch' | 'review' | 'title'>): NetlifyDeploy {
+  const { outcome, outcomeMs } = scene.world.netlify.settings;
+  const deploy = { ...source, id: alphanumeric(scene.world.source, 24), createdAt: scene.moment(), endsAt: scene.now + outcomeMs, outcome };
+  site.deploys.unshift(deploy);
+  return deploy;
+}
+
+function contextOf(site: NetlifySite, { review, branch }: NetlifyDeploy): string {
+  if (review !== null) return 'deploy-preview';
+  return branch === site.productionBranch ? 'production' : 'branch-deploy';
+}
+
+function deployShape(site: NetlifySite, deploy: NetlifyDeploy, now: number): unknown {
+  const state = now < deploy.endsAt ? 'building' : deploy.outcome;
+  return {
+    id: deploy.id,
+    site_id: site.id,
+    name: site.name,
+    state: state === 'skipped' ? 'error' : state,
+    error_message: state === 'skipped' ? 'Canceled build due to no content change' : null,
+    context: contextOf(site, deploy),
+    branch: deploy.branch,
+    commit_ref: deploy.sha,
+    review_id: deploy.review,
+    title: deploy.title,
+    created_at: iso(deploy.createdAt),
+  };
+}
+
+/** The first query on behalf of a commit stands in for its push. */
+export function listDeploys(site: NetlifySite, { query, headers }: SimRequest, scene: SimContext): SimResponse {
+  const production = query.get('production') === 'true';
+  const branch = production ? site.productionBranch : query.get('branch');
+  const [sha, pull] = headers['x-simulated-push']?.split('#') ?? [];
+  if (sha && branch && !site.deploys.some((one) => one.sha === sha && one.branch === branch))
+    addDeploy(scene, site, { sha, branch, review: pull && !production ? Number(pull) : null, title: 'Push' });
+  const matching = site.deploys.filter((one) => (branch === null || one.branch === branch) && (!production || one.review === null));
+  const size = numberOf(query, 'per_page', 100, 1, 100);
+  const start = (numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER) - 1) * size;
+  return { status: 200, body: matching.slice(start, start + size).map((one) => deployShape(site, one, scene.now)) };
+}
+
+export function startBuild(site: NetlifySite, { query }: SimRequest, scene: SimContext): SimResponse {
+  const branch = query.get('branch') ?? site.productionBranch;
+  const sha = query.get('commit_sha') ?? site.deploys.find((one) => one.branch === branch)?.sha;
+  if (sha === undefined) return netlifyError(422, 'The branch has no commit');
+  const { id } = addDeploy(scene, site, { sha, branch, review: Number(query.get('review_id')) || null, title: query.get('title') ?? '' });
+  return { status: 200, body: { id: alphanumeric(scene.world.source, 24), deploy_id: id, sha, done: false } };
+}

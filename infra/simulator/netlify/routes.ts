@@ -1,0 +1,57 @@
+/**
+ * Netlify's API for a site's variables and deploys, on the free plan.
+ *
+ * - Routes, shapes, deploy filters and the build parameters `review_id` and `commit_sha`. From its OpenAPI description (`@netlify/open-api`).
+ * - A secret's values are readable only in context `dev`. From the description; the form of the mask is not verified.
+ * - `scopes` returns 403, and a duplicate key 422. From terraform-provider-netlify's issue 57 and users' reports.
+ * - An ignored build ends in state `error`. From users' reports.
+ * - 500 requests a minute, with `X-RateLimit-Reset` in epoch seconds and no `Retry-After`. From a summary of the API guide.
+ *
+ * Not verified: three builds a minute; that every write gives a value a new id; that a build's `title` becomes its deploy's.
+ */
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { type RateLimit, rateLimited } from '../wire/rate-limit.ts';
+import type { Handler } from '../wire/router.ts';
+import { listDeploys, startBuild } from './deploys.ts';
+import { netlifyError, notFound } from './errors.ts';
+import { demoSite, type NetlifySite } from './state.ts';
+import { createVariables, deleteValue, deleteVariable, patchValue, variableShape } from './variables.ts';
+
+const accountId = '64b0f1c2a9d8e7001f3c5a7e';
+
+const perMinute = (requests: number): RateLimit => ({
+  requests,
+  windowMs: 60_000,
+  refuse: (resetAt) => ({ ...netlifyError(429, 'Rate limit exceeded'), headers: { 'x-ratelimit-reset': String(Math.ceil(resetAt / 1000)) } }),
+});
+
+export const netlifyRoutes = rateLimited<SimContext>(
+  {
+    'GET /sites/:site': onSite(({ id, name, productionBranch }) => ({
+      status: 200,
+      body: { id, name, account_id: accountId, account_slug: demoSite.account, build_settings: { repo_branch: productionBranch } },
+    })),
+    'GET /sites/:site/deploys': onSite(listDeploys),
+    ...rateLimited({ 'POST /sites/:site/builds': onSite(startBuild) }, perMinute(3)),
+    'GET /accounts/:account/env': onSite(({ variables }) => ({ status: 200, body: variables.map(variableShape) })),
+    'POST /accounts/:account/env': onSite(createVariables),
+    'PATCH /accounts/:account/env/:key': onSite(patchValue),
+    'DELETE /accounts/:account/env/:key': onSite(deleteVariable),
+    'DELETE /accounts/:account/env/:key/value/:id': onSite(deleteValue),
+  },
+  perMinute(500),
+);
+
+function onSite(handle: (site: NetlifySite, request: SimRequest, scene: SimContext) => SimResponse): Handler<SimContext> {
+  return (request, scene) => {
+    const { sites, settings } = scene.world.netlify;
+    const { site: id = request.query.get('site_id'), account = accountId } = request.params;
+    const invents = settings.unknownProjects === 'make';
+    const find = () => sites.find((one) => one.id === id || `${one.name}.netlify.app` === id);
+    // No git branch has this name, so a plan can be tried from any branch.
+    if (id && invents && !find()) sites.push({ id, name: id.replace(/\..*/, ''), productionBranch: '~production', variables: [], deploys: [] });
+    const site = find();
+    return site && (invents || account === accountId || account === demoSite.account) ? handle(site, request, scene) : notFound;
+  };
+}

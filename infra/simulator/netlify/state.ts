@@ -1,0 +1,52 @@
+export interface ContextValue {
+  readonly context: string;
+  readonly context_parameter?: string | undefined;
+  readonly value: string;
+}
+
+export interface NetlifyVariable {
+  readonly key: string;
+  secret: boolean;
+  values: (ContextValue & { readonly id: string })[];
+  updatedAt: number;
+}
+
+export const buildOutcomes = ['building', 'ready', 'error', 'skipped'] as const;
+export type BuildOutcome = (typeof buildOutcomes)[number];
+
+export interface NetlifyDeploy {
+  readonly id: string;
+  readonly sha: string;
+  readonly branch: string;
+  readonly review: number | null;
+  readonly title: string;
+  readonly createdAt: number;
+  endsAt: number;
+  outcome: BuildOutcome;
+}
+
+export interface NetlifySite {
+  readonly id: string;
+  readonly name: string;
+  readonly productionBranch: string;
+  variables: NetlifyVariable[];
+  /** Newest first. */
+  readonly deploys: NetlifyDeploy[];
+}
+
+export interface NetlifyState {
+  readonly settings: {
+    unknownProjects: 'refuse' | 'make';
+    /** How a build ends, and after how long. */
+    outcome: BuildOutcome;
+    outcomeMs: number;
+  };
+  readonly sites: NetlifySite[];
+}
+
+export const demoSite = { site: '3970e0fe-8564-4903-9a55-c5f8de49fb8b', account: 'acme' } as const;
+
+export const demoNetlify = (): NetlifyState => ({
+  settings: { unknownProjects: 'refuse', outcome: 'building', outcomeMs: 0 },
+  sites: [{ id: demoSite.site, name: 'storefront', productionBranch: 'main', variables: [], deploys: [] }],
+});

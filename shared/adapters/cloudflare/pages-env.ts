@@ -1,0 +1,154 @@
+import { z } from 'zod';
+import type { Params, ReleaseContext } from '../../model/config/plan.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { AdoptedLine, Op } from '../../model/op/op.ts';
+import type { Applied, LiveResource, Previous, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { templated } from '../../plan/value-forms.ts';
+import { orAbsent } from '../http/absent.ts';
+import { createdMeanwhile } from '../http/write-errors.ts';
+import { diffVariable, keepAll, type NamedVariable, type PlannedVariable, variableMap, variableName, variableResource } from '../params/named-variable.ts';
+import { keyText, known, manyValues } from '../params/param.ts';
+import { literalAt } from '../params/value-tree.ts';
+import { labelOf, readTarget, type Variables, type VariableWrite, writeVariables } from './project.ts';
+
+const paramsSchema = z
+  .strictObject({
+    target: templated(z.enum(['preview', 'production']))
+      .optional()
+      .describe('Pages environment. All previews share one. Default: `production` in the production environment, otherwise `preview`.'),
+    vars: variableMap.default({}).describe('Plain-text variables by name.'),
+    secrets: variableMap.default({}).describe('Encrypted variables by name. Cloudflare never shows their values.'),
+    rewrite_secrets: z
+      .boolean()
+      .optional()
+      .describe('Write `secrets` on every apply, replacing edits that cannot be detected. Default: only when their values change.'),
+  })
+  .superRefine(({ vars, secrets }, context) => {
+    for (const name of Object.keys(secrets).filter((one) => Object.hasOwn(vars, one)))
+      context.addIssue({ code: 'custom', path: ['secrets', name], message: 'this name is also under `vars`: remove one of them' });
+  });
+
+/** `cloudflare.pages_env`: variables and secrets of one environment of a Pages project. They take effect with its next deployment. */
+export const pagesEnv: Op<Variables> = {
+  adapter: 'cloudflare',
+  name: 'pages_env',
+  version: 1,
+  credentials: [{ variable: 'CLOUDFLARE_API_TOKEN', createAt: 'https://dash.cloudflare.com/profile/api-tokens' }],
+  baseUrl: { variable: 'CLOUDFLARE_API_URL', default: 'https://api.cloudflare.com/client/v4' },
+  provider: z.strictObject({ account: z.string().min(1).describe('Account ID.'), project: z.string().min(1).describe('Pages project name.') }),
+  params: paramsSchema,
+  outputs: {},
+  keyParams: ['target'],
+  nothingLive: new Map(),
+  defaults: (params, context) => ({ ...params, target: targetOf(params, context) }),
+  writesEnvironment: (params, _provider, context) => targetOf(params, context),
+  identity: async ({ provider }) => ({ account: String(provider['account']), project: String(provider['project']) }),
+  lockOn: (params) => `pages:${keyText(params, 'target')}:env`,
+  read,
+  diff,
+  apply,
+  lookup,
+  destroy: ({ key }, call) => writeIfPresent(call, key, null),
+  capture,
+  captureWritten,
+  restore: ({ key }, { secret, form }, call) => writeIfPresent(call, key, writeOf(secret, form?.['secret'] === true)),
+  list,
+  listParams: ['target'],
+  adopt,
+};
+
+const targetOf = (params: Params, { environment }: ReleaseContext): string =>
+  String(params['target'] ?? (environment === 'production' ? 'production' : 'preview'));
+const variableAt = (target: string, name: string): NamedVariable => ({ key: `env:${target}:${name}`, name, label: labelOf(target, name) });
+const writeOf = (value: string, secret = false): VariableWrite => ({ type: secret ? 'secret_text' : 'plain_text', value });
+
+function parseKey(key: string): NamedVariable & { readonly target: string } {
+  const [, target = '', ...name] = key.split(':');
+  return { ...variableAt(target, name.join(':')), target };
+}
+
+const plannedIn = (params: ResolvedParams): PlannedVariable[] =>
+  ['vars', 'secrets'].flatMap((map) =>
+    manyValues(params, map).map(([name, value]) => ({
+      ...variableAt(keyText(params, 'target'), name),
+      path: `${map}.${name}`,
+      value,
+      secret: map === 'secrets',
+    })),
+  );
+
+const resourcesIn = (live: Variables, variables: readonly NamedVariable[]): LiveResource[] =>
+  variables.flatMap((variable) => {
+    const stored = live.get(variable.name);
+    return stored ? [variableResource(variable, stored)] : [];
+  });
+
+async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Variables>> {
+  const { variables } = await readTarget(call, keyText(params, 'target'));
+  return { resources: resourcesIn(variables, plannedIn(params)), outputs: {}, live: variables };
+}
+
+function diff(params: ResolvedParams, { live }: Reading<Variables>): ResourceChange[] {
+  const changes = plannedIn(params).map((variable) => diffVariable(variable, live.get(variable.name)));
+  // Without `unreadable`, the engine does not compare a secret with its last write.
+  return literalAt(params, 'rewrite_secrets') === true ? changes.map(({ unreadable: _unreadable, ...change }) => change) : changes;
+}
+
+async function apply(params: ResolvedParams, reading: Reading<Variables>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied> {
+  const changed = plannedIn(params).filter(({ key }) => changes.some((change) => change.key === key && change.kind !== 'unchanged'));
+  if (changed.length === 0) return { done: true, resources: reading.resources, created: [], outputs: {} };
+  const config = await readTarget(call, keyText(params, 'target'));
+  const creates = changed.filter(({ name }) => !reading.live.has(name));
+  const taken = creates.find(({ name }) => config.variables.has(name));
+  if (taken) throw createdMeanwhile(taken.label);
+  const after = await writeVariables(
+    call,
+    config,
+    Object.fromEntries(changed.map(({ name, value, path, secret }) => [name, writeOf(known(value, path), secret)])),
+  );
+  const wrangler = config.wranglerHash !== undefined && changed.some(({ secret }) => !secret);
+  const notes = {
+    redeploy: 'the next Pages deployment takes the values',
+    ...(wrangler && { wrangler: 'a Wrangler file configures this project, so a deployment can replace `vars`; move them to that file or to `secrets`' }),
+  };
+  return { done: true, resources: resourcesIn(after, plannedIn(params)), created: creates.map(({ key }) => key), outputs: {}, notes };
+}
+
+async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
+  const variable = parseKey(key);
+  if (id !== undefined && id !== variable.name) return undefined;
+  const config = await orAbsent(readTarget(call, variable.target));
+  return config && resourcesIn(config.variables, [variable])[0];
+}
+
+async function writeIfPresent(call: OpCall, key: string, write: VariableWrite): Promise<void> {
+  const { target, name } = parseKey(key);
+  const config = await orAbsent(readTarget(call, target));
+  if (config?.variables.has(name)) await writeVariables(call, config, { [name]: write });
+}
+
+function capture(key: string, { live }: Reading<Variables>): Previous | undefined {
+  const secret = live.get(parseKey(key).name)?.text;
+  return secret === undefined ? undefined : { secret };
+}
+
+function captureWritten(key: string, params: ResolvedParams): Previous | undefined {
+  const { value } = plannedIn(params).find((variable) => variable.key === key) ?? {};
+  return value?.kind === 'known' ? { secret: String(value.value), form: { secret: true } } : undefined;
+}
+
+async function list(params: ResolvedParams, call: OpCall): Promise<LiveResource[]> {
+  const { target, variables } = await readTarget(call, keyText(params, 'target'));
+  return [...variables].map(([name, stored]) => variableResource(variableAt(target, name), stored));
+}
+
+/** A key does not show the type. `secrets` is the safe place: replacing `keep` with a value there never exposes one. */
+function adopt(keys: readonly string[]): AdoptedLine[] {
+  const variables = keys.map(parseKey).filter(({ name }) => variableName.safeParse(name).success);
+  return [...Map.groupBy(variables, ({ target }) => target)].map(([target, group]) => ({
+    id: `pages-${target}`,
+    params: { target, secrets: keepAll(group) },
+    keys: group.map(({ key }) => key),
+  }));
+}

@@ -1,0 +1,13 @@
+import { LockkeeperError } from '../../errors/error.ts';
+
+/** For an API that would overwrite silently: a resource to create has appeared since the line was inspected. */
+export const createdMeanwhile = (label: string): LockkeeperError =>
+  new LockkeeperError({
+    code: 'PROVIDER_CONFLICT',
+    message: `${label} already exists. It was created after Lockkeeper read the live state.`,
+    hint: 'Run `lockkeeper plan` to compare it with the plan.',
+    details: { exists: true },
+  });
+
+export const writeNotShown = (label: string): LockkeeperError =>
+  new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `The change to ${label} was accepted, but the provider does not show it.` });

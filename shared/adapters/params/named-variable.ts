@@ -1,0 +1,58 @@
+/** Environment variables that a provider identifies by name and stores either readable or as a secret. */
+import { z } from 'zod';
+import type { Params } from '../../model/config/plan.ts';
+import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
+import { fieldHashes, sideOf, type Value } from '../../model/op/value.ts';
+import { scalar, value } from '../../plan/value-forms.ts';
+import { sha256, stateDigest } from './digest.ts';
+import { invalid } from './param.ts';
+
+export const variableName = z
+  .string()
+  .regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: 'a variable name must contain only letters, digits and underscores, and cannot start with a digit' });
+export const variableMap = z.record(variableName, value(scalar));
+
+export interface NamedVariable {
+  readonly key: string;
+  readonly name: string;
+  readonly label: string;
+}
+
+export interface PlannedVariable extends NamedVariable {
+  /** Where the line sets it, such as `values.URL`. */
+  readonly path: string;
+  readonly value: Value;
+  /** The line asks the provider to hide the value. */
+  readonly secret?: boolean;
+}
+
+export interface StoredValue {
+  /** Undefined for a secret. */
+  readonly text: string | undefined;
+}
+
+export const keptHash = stateDigest({ kept: 'true' });
+const hiddenHash = stateDigest({ hidden: 'true' });
+
+export function variableResource({ key, name, label, value }: NamedVariable & { readonly value?: Value }, { text }: StoredValue): LiveResource {
+  const base = { key, id: name, label };
+  if (value?.kind === 'keep') return { ...base, hash: keptHash, kept: true };
+  return text === undefined ? { ...base, hash: hiddenHash, writeOnly: true, opaque: true } : { ...base, hash: sha256(text) };
+}
+
+/** @throws LockkeeperError PARAM_INVALID for `keep` on a missing variable. */
+export function diffVariable({ key, label, path, value, secret }: PlannedVariable, stored: StoredValue | undefined): ResourceChange {
+  if (value.kind === 'keep') {
+    if (!stored) throw invalid(`\`${path}\` is \`keep\`, but ${label} does not exist. Create it, or set a value.`);
+    return { key, label, kind: 'unchanged', hash: keptHash, fields: [] };
+  }
+  const text = value.kind === 'known' ? String(value.value) : undefined;
+  const base = { key, label, ...(text !== undefined && { hash: secret ? stateDigest({ secret: text }) : sha256(text) }) };
+  const fields = [{ path, before: { state: stored ? 'sensitive' : 'absent' }, after: sideOf(value), ...fieldHashes(stored?.text, value) }] as const;
+  if (!stored) return { ...base, kind: 'create', fields };
+  if (stored.text === undefined) return { ...base, kind: 'update', unreadable: true, fields };
+  return stored.text === text && !secret ? { ...base, kind: 'unchanged', fields: [] } : { ...base, kind: 'update', fields };
+}
+
+/** The map of an adopted line. */
+export const keepAll = (variables: readonly Pick<NamedVariable, 'name'>[]): Params => Object.fromEntries(variables.map(({ name }) => [name, { keep: true }]));
