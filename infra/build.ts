@@ -2,14 +2,12 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type BundleResult, bundle } from './bundle.ts';
-import { localTiming } from './constructs/timing.ts';
 import { synthesizeSetupPackage } from './setup-package.ts';
-import { synthesizeTemplate } from './template.ts';
 
 const root = join(import.meta.dirname, '..');
 
 /**
- * Builds `dist/`: the function bundles, the CLI, and the templates for the local emulator and `setup`. Builds in a temporary directory and renames it,
+ * Builds `dist/`: the function bundles, the CLI, and the template for `setup`. Builds in a temporary directory and renames it,
  * so a concurrent command never sees a partial build.
  * @throws Error if `strict` is set and an entry point has no handler.
  */
@@ -19,7 +17,6 @@ export async function buildAll({ strict }: { readonly strict: boolean }): Promis
     const bundled = await bundle(root, staging);
     if (strict && bundled.missing.length > 0) throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
     mkdirSync(staging, { recursive: true });
-    writeFileSync(join(staging, 'template.json'), `${JSON.stringify(synthesizeTemplate({ timing: localTiming }), null, 1)}\n`);
     if (bundled.missing.length === 0) writeFileSync(join(staging, 'setup.json'), JSON.stringify(synthesizeSetupPackage(join(staging, 'functions'))));
     replaceDirectory(staging, join(root, 'dist'));
     return bundled;

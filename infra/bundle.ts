@@ -57,15 +57,14 @@ async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): 
   return sizes((await build({ ...options, alias: alias(root), target: 'node22', logLevel, absWorkingDir: root, entryPoints, outdir })).metafile);
 }
 
-/** The CLI, plus the thread and child process scripts that the local emulator loads from the same directory. */
+/** The CLI, plus the tool job that it starts from the same directory. */
 const cliSources = [
   { in: 'functions/cli/main.ts', out: 'cli/main' },
-  { in: 'infra/local/data-plane/thread.ts', out: 'cli/data-plane-thread' },
-  { in: toolJob, out: 'cli/tool-job' },
+  { in: 'functions/cli/backends/local/workers/tool-job.ts', out: 'cli/tool-job' },
 ];
 
-/** Bundles the CLI into `outdir`/cli for the oldest supported Node.js. Includes the functions, which the local emulator runs in process. */
-export async function bundleCli(root: string, outdir: string, logLevel: LogLevel = 'warning'): Promise<Bundle[]> {
+/** Bundles the CLI into `outdir`/cli for the oldest supported Node.js. Each dynamic import becomes a chunk, so a command loads only its own code. */
+export async function bundleCli(root: string, outdir: string, logLevel: LogLevel = 'warning', plugins: Plugin[] = []): Promise<Bundle[]> {
   rmSync(join(outdir, 'cli'), { recursive: true, force: true });
   const entryPoints = cliSources.filter((source) => existsSync(join(root, source.in)));
   if (entryPoints.length === 0) return [];
@@ -76,11 +75,15 @@ export async function bundleCli(root: string, outdir: string, logLevel: LogLevel
     logLevel,
     absWorkingDir: root,
     external: externalPackages,
+    plugins,
+    splitting: true,
+    // Beside main.mjs, because modules find files relative to `import.meta.url`.
+    chunkNames: 'cli/[name]-[hash]',
     entryPoints,
     outdir,
   });
-  // The tool job's size is already reported with the functions.
-  return sizes(result.metafile).filter(({ name }) => `${name}/main.ts` !== toolJob);
+  const scripts = Object.entries(result.metafile.outputs).filter(([path]) => path.endsWith('.mjs'));
+  return [{ name: 'functions/cli', bytes: scripts.reduce((sum, [, { bytes }]) => sum + bytes, 0) }];
 }
 
 function sizes({ outputs }: Metafile): Bundle[] {

@@ -5,28 +5,26 @@ import { createRedactor } from '../../shared/redact/redactor.ts';
 import { resolveProjectFolder } from './checkout/project-folder.ts';
 import { findCommandName, parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
-import { execute } from './execute.ts';
 import type { Context } from './model/context.ts';
-import { Interrupted } from './model/interrupted.ts';
+import { Interrupted, interruptedExit } from './model/interrupted.ts';
 import { type Console, createConsole } from './output/console.ts';
 import { failureEnvelope } from './output/envelope.ts';
-import { interruptedExit } from './output/exit-code.ts';
-import { captureFunctionOutput } from './output/function-output.ts';
 import { withFlags } from './output/next-command.ts';
 import { printResult } from './output/print-result.ts';
 import { errorText } from './output/problem-text.ts';
-import { followProxyVariables } from './proxy.ts';
 import { onInterrupt } from './signals.ts';
 
 /** Parses the arguments, runs the command, prints the result and returns the exit code. */
 async function main(argv: readonly string[]): Promise<number> {
   const redactor = createRedactor();
   redactor.registerEnvironment(process.env);
-  const [stdout, stderr] = [bindStream(process.stdout), bindStream(process.stderr)];
+  const { stdout, stderr } = process;
   const console = createConsole({ stdout, stderr, redactor, colour: !process.env['NO_COLOR'] });
   const debug = process.env['LOCKKEEPER_DEBUG'] === '1';
   const json = argv.includes('--json');
-  const log = captureFunctionOutput(process.stdout, console, debug);
+  const log = (message: string, error?: unknown): void => {
+    if (debug) console.note(error === undefined ? message : `${message}: ${stackOf(error)}`);
+  };
   const context = {
     cwd: process.cwd(),
     environment: process.env,
@@ -41,7 +39,7 @@ async function main(argv: readonly string[]): Promise<number> {
     return await run(argv, console, context);
   } catch (error) {
     if (error instanceof Interrupted) return reportInterrupt(argv, console, json, error);
-    if (debug) console.note(error instanceof Error ? (error.stack ?? error.message) : String(error));
+    log(stackOf(error));
     return reportFailure(findCommandName(argv), console, json, withHintFlags(problemOf(error), argv));
   } finally {
     console.end();
@@ -66,6 +64,8 @@ async function run(argv: readonly string[], console: Console, context: Context):
     console.result(parsed.text);
     return 0;
   }
+  // Loaded here so that --help and --version start fast.
+  const [{ execute }, { followProxyVariables }] = await Promise.all([import('./execute.ts'), import('./proxy.ts')]);
   followProxyVariables(context.environment, console.note);
   const { invocation, cwd } = resolveProjectFolder(context.cwd, parsed.invocation);
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
@@ -89,12 +89,7 @@ function reportInterrupt(argv: readonly string[], console: Console, json: boolea
   return interruptedExit;
 }
 
-/** Keeps the original `write`, which `captureFunctionOutput` later replaces on stdout. */
-const bindStream = (stream: NodeJS.WriteStream) => ({
-  write: stream.write.bind(stream) as (text: string) => unknown,
-  isTTY: stream.isTTY,
-  columns: stream.columns,
-});
+const stackOf = (error: unknown): string => (error instanceof Error ? (error.stack ?? error.message) : String(error));
 
 const packageVersion = (): string => (JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string }).version;
 

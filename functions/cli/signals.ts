@@ -1,5 +1,5 @@
+import { interruptedExit } from './model/interrupted.ts';
 import type { Console } from './output/console.ts';
-import { interruptedExit } from './output/exit-code.ts';
 
 /** One Ctrl-C can arrive twice, from the terminal and from the launcher. Signals this close together count as one. */
 const duplicateSignalMs = 250;

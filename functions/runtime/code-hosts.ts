@@ -1,7 +1,6 @@
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { type Environment, secretsManager } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
-import { gitCodeHost } from '../../shared/platform/git/code-host.ts';
 import { checkUrl, repositoryUrl } from '../../shared/platform/github/checks.ts';
 import { GITHUB_API_URL, githubCodeHost } from '../../shared/platform/github/code-host.ts';
 import { readSecret } from '../../shared/platform/secrets/secrets-manager.ts';
@@ -18,7 +17,7 @@ interface Connection {
 }
 
 /** A GitHub App client that reads its secret on first use. */
-function deployedCodeHost(environment: Environment): CodeHost {
+export function createCodeHost(environment: Environment): CodeHost {
   const host = () => getConnection(environment);
   return {
     repository: async (...args) => (await host()).repository(...args),
@@ -95,11 +94,3 @@ function parseAppSecret(secretId: string, text: string): { appId: string; privat
   }
   throw new LockkeeperError({ code: 'CODE_HOST', message: `The secret ${secretId} must be JSON: {"appId": "…", "privateKey": "-----BEGIN…"}.` });
 }
-
-/** Uses the local git checkout if `GIT_FOLDER` is set, and GitHub otherwise. */
-export const createCodeHost = (environment: Environment): CodeHost => {
-  const folder = environment['GIT_FOLDER'];
-  // `--sim` works on any branch.
-  if (folder && environment['SECRETS_SOURCE'] === 'simulated') return { ...gitCodeHost(folder), isUnpushed: async () => false };
-  return folder ? gitCodeHost(folder) : deployedCodeHost(environment);
-};

@@ -1,7 +1,5 @@
-import { opBinder } from '../../shared/adapters/bind.ts';
-import { publicFetch } from '../../shared/adapters/http/public-fetch.ts';
 import { registry } from '../../shared/adapters/registry.ts';
-import { assumedRoles, localRoles } from '../../shared/platform/aws/assumed-roles.ts';
+import { assumedRoles } from '../../shared/platform/aws/assumed-roles.ts';
 import {
   codebuild,
   dynamoReads,
@@ -31,13 +29,13 @@ import { parameterSource } from '../../shared/platform/secrets/parameter-store.t
 import { localOnlyReason, routeByScheme } from '../../shared/platform/secrets/secret-router.ts';
 import { anySecretSource, secretsManagerSource } from '../../shared/platform/secrets/secrets-manager.ts';
 import { simulatedSource } from '../../shared/platform/secrets/simulated-source.ts';
-import { proxySettings } from '../../shared/policy/proxy-settings.ts';
-import type { BasePorts, Ports, Timing, WorkerPorts } from '../../shared/runtime/ports.ts';
+import type { BasePorts, Ports, WorkerPorts } from '../../shared/runtime/ports.ts';
 import type { SecretSource } from '../../shared/secrets/source.ts';
 import { allowList } from '../github-webhook/allow-list.ts';
 import { createLogging, type Logging } from './chain.ts';
 import { createChat } from './chat.ts';
 import { createCodeHost } from './code-hosts.ts';
+import { createOpBinder, timingOf } from './settings.ts';
 import { requireVariable } from './variable.ts';
 
 /** Composition root: builds the ports from environment variables on each invocation. Clients and keys are cached per process. */
@@ -68,17 +66,7 @@ export function createBasePorts(environment: Environment, { log, redactor }: Log
 
 export async function createWorkerPorts(environment: Environment, logging?: Logging): Promise<WorkerPorts> {
   const base = createBasePorts(environment, logging);
-  const http = {
-    baseUrls: environment,
-    ...simulatedApis(environment),
-    ...behindProxy(environment),
-    redact: base.redactor.mask,
-    registerSecret: base.redactor.register,
-    clock: systemClock,
-    random: Math.random,
-    timeoutMs: base.timing.httpTimeout,
-  };
-  return { ...base, ...createToolPorts(environment), registry, bindOp: opBinder(http), keys: await loadKeys(environment) };
+  return { ...base, ...createToolPorts(environment), registry, bindOp: createOpBinder(environment, base), keys: await loadKeys(environment) };
 }
 
 /** Returns no ports for templates that predate Terraform and Pulumi support. */
@@ -89,14 +77,8 @@ function createToolPorts(environment: Environment): Pick<WorkerPorts, 'objects' 
     ...(environment['SECRETS_SOURCE'] === 'simulated' ? { simulated: true as const } : {}),
     objects: s3Objects({ bucket, writes: s3Writes(environment), reads: s3Reads(environment), clock: systemClock }),
     tools: codebuildRunner({ client: codebuild(environment), projects: { plan, apply }, clock: systemClock }),
-    roles: environment['GIT_FOLDER'] ? localRoles : assumedRoles(sts(environment)),
+    roles: assumedRoles(sts(environment)),
   };
-}
-
-/** Redirects the plan's URLs to the simulator, but only if secrets are simulated too. */
-function simulatedApis(environment: Environment): { simulatedApis?: string } {
-  const address = environment['SIMULATED_APIS_URL'];
-  return address !== undefined && environment['SECRETS_SOURCE'] === 'simulated' ? { simulatedApis: address } : {};
 }
 
 export async function createControllerPorts(environment: Environment, logging?: Logging): Promise<Ports> {
@@ -134,22 +116,6 @@ function createSecretSource(environment: Environment, { redactor, timing }: Pick
   return routeByScheme({ env: environmentSource(environment), ...aws, doppler: commandSource('doppler', commands), op: commandSource('op', commands) });
 }
 
-/** All values are in milliseconds. Provider and DynamoDB timeouts are a fraction of the function timeout, capped at 30 s and 5 s. */
-function timingOf(environment: Environment): Timing {
-  const seconds = (name: string, fallback: number) => Number(environment[name] ?? fallback) * 1000;
-  const leaseTtl = seconds('LEASE_TTL_SECONDS', 900);
-  const functionTimeout = seconds('FUNCTION_TIMEOUT_SECONDS', 60);
-  return {
-    leaseTtl,
-    // P3: a lease must cover nine line attempts, and five minutes unless the installation's own lease duration is shorter.
-    leastLeaseTtl: Math.max(Math.min(300_000, leaseTtl), 9 * seconds('LINE_TIMEOUT_SECONDS', 0)),
-    skew: seconds('CLOCK_SKEW_SECONDS', 30),
-    functionTimeout,
-    storeTimeout: Math.min(5_000, functionTimeout / 2),
-    httpTimeout: Math.min(30_000, functionTimeout * 0.75),
-  };
-}
-
 const keys = new Map<string, Promise<Keys>>();
 
 /** Loads the fingerprint and encryption keys once per process. Failures are not cached. */
@@ -160,9 +126,4 @@ function loadKeys(environment: Environment): Promise<Keys> {
   keys.set(cacheKey, cached);
   cached.catch(() => keys.delete(cacheKey));
   return cached;
-}
-
-function behindProxy(environment: Environment): { publicFetch?: typeof fetch } {
-  const proxies = proxySettings(environment);
-  return proxies ? { publicFetch: publicFetch(undefined, undefined, proxies) } : {};
 }

@@ -13,16 +13,16 @@ export type { Attachment } from './lock/attach.ts';
 export interface Held {
   readonly held: true;
   readonly port: number;
-  /** Publishes the emulator's endpoints to attached commands, which wait until then. */
+  /** Publishes variables to attached commands, which wait until then. */
   share(environment: Readonly<Record<string, string>>): void;
   attached(): number;
-  /** Resolves when no command is attached and no more can attach, so the emulator can stop. */
+  /** Resolves when no command is attached and no more can attach, so the workers can stop. */
   alone(): Promise<void>;
-  /** Releases the lock, even if commands are attached. Call it after stopping the emulator. */
+  /** Releases the lock, even if commands are attached. Call it after stopping the workers. */
   release(): Promise<void>;
 }
 
-/** Another process holds the lock, and this one uses its emulator. */
+/** Another process holds the lock, and this one uses its workers. */
 export interface Attached extends Attachment {
   readonly held: false;
   readonly holder: LockRecord;

@@ -65,12 +65,12 @@ describe('two commands in one folder', () => {
     // Paused, the second command stays attached until the first has finished its own run.
     attached.child.kill('SIGSTOP');
     sim.control.release();
-    await first.says(/Waiting for another command/);
+    await first.says(/Waiting for 1 other command/);
     attached.child.kill('SIGCONT');
     const second = await attached.ended;
     expect(second.exit).toBe(0);
     expect(JSON.parse(second.stdout)).toMatchObject({ ok: true, receipt: { scope: 'pr-2', status: 'complete' } });
-    expect(second.stderr).toMatch(/Using the local emulator started by `lockkeeper apply` \(process \d+\), with the credentials of that process/);
+    expect(second.stderr).toMatch(/Using the workers of `lockkeeper apply` \(process \d+\), with the credentials of that process/);
     expect(await first.ended).toMatchObject({ exit: 0, signal: null });
     expect(branches()).toEqual(['main', 'lockkeeper/preview/pr-1', 'lockkeeper/preview/pr-2']);
   });
@@ -104,14 +104,14 @@ describe('two commands in one folder', () => {
     const first = me.start('apply', '--pr', '1');
     await first.says(/Applying/);
     const second = me.start('apply', '--pr', '2');
-    await second.says(/Using the local emulator/);
+    await second.says(/Using the workers/);
     await second.says(/Applying/);
     await sim.control.untilHeld(2);
     // The claims expire before the second command can make new ones, and while the first cannot react.
     first.child.kill('SIGSTOP');
     clock.expireClaims();
     first.child.kill('SIGKILL');
-    expect(await second.ended).toMatchObject({ exit: 0, stderr: expect.stringContaining('Restarting the emulator') });
+    expect(await second.ended).toMatchObject({ exit: 0, stderr: expect.stringContaining('Taking over') });
     expect(redirects()).toContain('https://pr-2.example.test/callback');
     expect((await me.json('apply', '--pr', '1')).document).toMatchObject({ ok: true, receipt: { status: 'complete' } });
     expect(branches().sort()).toEqual(['lockkeeper/preview/pr-1', 'lockkeeper/preview/pr-2', 'main']);

@@ -1,11 +1,11 @@
-/** The command line as it is installed: launcher, bundle and template in a folder without the sources. */
+/** The command line as it is installed: launcher and bundle in a folder without the sources. */
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Plugin } from 'esbuild';
 import { inject } from 'vitest';
 import { bundleCli } from '../../infra/bundle.ts';
 import type { Timing } from '../../infra/constructs/timing.ts';
-import { synthesizeTemplate } from '../../infra/template.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -18,17 +18,24 @@ export interface CliPackage {
 
 /** Packs the CLI with these timings. Built once per test run and shared, so tests must not modify it. */
 export async function packCli(timing: Timing): Promise<CliPackage> {
-  const bundled = await builtOnce('bundle', (folder) => bundleCli(root, folder, 'silent'));
   const name = createHash('sha256').update(JSON.stringify(timing)).digest('hex').slice(0, 12);
   const folder = await builtOnce(`cli-${name}`, async (made) => {
     mkdirSync(join(made, 'functions', 'cli'), { recursive: true });
     for (const file of ['package.json', 'functions/cli/lockkeeper.mjs', 'functions/cli/node-version.mjs']) cpSync(join(root, file), join(made, file));
     symlinkSync(join(root, 'node_modules'), join(made, 'node_modules'));
-    cpSync(bundled, join(made, 'dist'), { recursive: true });
-    writeFileSync(join(made, 'dist', 'template.json'), JSON.stringify(synthesizeTemplate({ timing })));
+    await bundleCli(root, join(made, 'dist'), 'silent', [withLocalTiming(timing)]);
   });
   return { launcher: join(folder, 'functions', 'cli', 'lockkeeper.mjs'), main: join(folder, 'dist', 'cli', 'main.mjs') };
 }
+
+const withLocalTiming = (timing: Timing): Plugin => ({
+  name: 'local-timing',
+  setup: (build) =>
+    build.onLoad({ filter: /constructs.timing\.ts$/ }, ({ path }) => ({
+      loader: 'ts',
+      contents: `${readFileSync(path, 'utf8')}Object.assign(localTiming, ${JSON.stringify(timing)});`,
+    })),
+});
 
 /** Builds a folder atomically. If two processes race, the first result is kept. */
 async function builtOnce(name: string, make: (folder: string) => Promise<unknown>): Promise<string> {

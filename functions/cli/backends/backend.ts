@@ -35,7 +35,6 @@ export interface State {
   readonly repository: Repository;
 }
 
-/** Read `store` again after each wait: a local session is replaced if the process that served it exits. */
 export interface Writer extends State {
   readonly user: Decision['person'];
   /** Finishes runs that an earlier command left behind, except one awaiting approval of `exceptDigest`. An installation does this by itself. */

@@ -22,7 +22,7 @@ export interface Context {
   readonly redactor: Redactor;
   /** Aborting stops the wait for a run. It does not cancel the run. */
   readonly signal: AbortSignal;
-  /** Receives the local emulator's debug log. */
+  /** Receives the local workers' debug log. */
   readonly log: (message: string, error?: unknown) => void;
   /** Lockkeeper's version. */
   readonly version: string;

@@ -16,3 +16,6 @@ export class Interrupted extends Error {
 export function throwIfInterrupted(signal: AbortSignal): void {
   if (signal.aborted) throw new Interrupted();
 }
+
+/** The exit code after Ctrl-C: 128 + SIGINT. */
+export const interruptedExit = 130;

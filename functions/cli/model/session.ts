@@ -10,15 +10,9 @@ export interface Session {
   readonly store: Store;
   /** When this process began serving the state, in epoch ms. Older active runs were interrupted. */
   readonly since: number;
-  /** Waits for attached commands, then stops the emulator. */
-  close(): Promise<void>;
-  /** Stops the emulator immediately. An attached command takes over. */
-  abandon(): Promise<void>;
 }
 
-/** A session that can be reopened if the process that serves the state exits. */
+/** A session that changes when this process takes over from one that has exited. */
 export interface RecoverableSession {
   current(): Session;
-  /** Call after a failed read. Returns true if a new session was opened, so that the read can be retried. */
-  recover(): Promise<boolean>;
 }

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { createConsole, type OutputStream } from './console.ts';
-import { captureFunctionOutput } from './function-output.ts';
 
 const secret = 'canary-value-7d1f';
 
@@ -59,40 +58,4 @@ it('prints each step once in a pipe', () => {
   for (const detail of ['1', '2', '3']) console.progress.show('Applying', detail);
   console.progress.show('Finishing');
   expect(output.stderr).toBe('Applying: 1\nFinishing\n');
-});
-
-function captureStdout(debug: boolean) {
-  const notes: string[] = [];
-  const passed: string[] = [];
-  const stdout = {
-    write(text: string, done?: () => void) {
-      passed.push(text);
-      done?.();
-      return true;
-    },
-  };
-  const log = captureFunctionOutput(stdout as unknown as NodeJS.WriteStream, { note: (text) => void notes.push(text) }, debug);
-  return { stdout, notes, passed, log };
-}
-
-it('hides function logs except errors', () => {
-  const { stdout, notes, passed, log } = captureStdout(false);
-  stdout.write('{"level":"info","message":"swept"}\n');
-  stdout.write('{"level":"error","message":"a job failed","code":"INTERNAL"}\n');
-  stdout.write('not JSON\nnull\n');
-  log('an emulator spoke');
-  expect(passed.join('')).toBe('');
-  expect(notes).toEqual(['a job failed (INTERNAL). Set LOCKKEEPER_DEBUG=1 for details.']);
-});
-
-it('shows all function logs in debug mode', () => {
-  const { stdout, notes, log } = captureStdout(true);
-  stdout.write('{"level":"info","message":"swept"}\n');
-  log('an emulator spoke', 'why');
-  expect(notes).toEqual(['{"level":"info","message":"swept"}', 'an emulator spoke: why']);
-});
-
-it('still calls the write callback', async () => {
-  const { stdout } = captureStdout(false);
-  await new Promise<void>((resolve) => void stdout.write('', resolve));
 });

@@ -21,9 +21,6 @@ export const exitCodeByStatus: Readonly<Record<RunStatus, number>> = {
   'fenced-out': 3,
 };
 
-/** The shell convention: 128 + SIGINT. */
-export const interruptedExit = 130;
-
 /** A run that failed before processing any line exits with its error's exit code. A failed line always gives 1. */
 export function exitOfReport(report: RunReport): number {
   if (report.problem && report.lines.length === 0) return codes[report.problem.code].exit;

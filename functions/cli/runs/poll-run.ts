@@ -33,6 +33,7 @@ export const leaseTimeout = ({ wait, waitTimeout }: Pick<Invocation, 'wait' | 'w
   wait ? { leaseSeconds: waitTimeout ?? defaultWaitSeconds } : {};
 
 const defaultPollMs = 100;
+/** Counting reads every line, so a run of over 1,000 lines is counted proportionally less often. */
 const countEveryMs = 1_000;
 const wakeEveryMs = 1_000;
 
@@ -69,29 +70,24 @@ export async function pollRun(
   let lines: readonly RunLine[] = [];
   for (;;) {
     throwIfInterrupted(signal);
-    try {
-      const session = sessions.current();
-      const run = await readRun(session.store.table, id);
-      if (!run) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} no longer exists.` });
-      if (await canStopPolling(session.store, run, decidedRequest)) return run;
-      if (leaseSeconds !== undefined && run.waitsUntil !== undefined && run.phase === 'preparing' && Date.now() - began > leaseSeconds * 1000)
-        throw leaseTimeoutError(run, leaseSeconds);
-      if (Date.now() - woken > wakeEveryMs && isAbandoned(session, run)) {
-        woken = Date.now();
-        await queueStep(session.store, run);
-      }
-      if (Date.now() - counted > countEveryMs || countedPhase !== `${run.round} ${run.phase}`) {
-        lines = await linesOfPhase(session, run);
-        counted = Date.now();
-        countedPhase = `${run.round} ${run.phase}`;
-      }
-      const waits = plain(lockWaits(lines).join(' '));
-      if (waits === '') progress.show(phaseLabel(run), progressDetail(run, lines));
-      else progress.show(waits);
-    } catch (error) {
-      if (error instanceof LockkeeperError && (error.code === 'NOT_FOUND' || error.code === 'WAIT_TIMEOUT')) throw error;
-      if (!(await sessions.recover())) throw error;
+    const session = sessions.current();
+    const run = await readRun(session.store.table, id);
+    if (!run) throw new LockkeeperError({ code: 'NOT_FOUND', message: `Run ${id} no longer exists.` });
+    if (await canStopPolling(session.store, run, decidedRequest)) return run;
+    if (leaseSeconds !== undefined && run.waitsUntil !== undefined && run.phase === 'preparing' && Date.now() - began > leaseSeconds * 1000)
+      throw leaseTimeoutError(run, leaseSeconds);
+    if (Date.now() - woken > wakeEveryMs && isAbandoned(session, run)) {
+      woken = Date.now();
+      await queueStep(session.store, run);
     }
+    if (Date.now() - counted > Math.max(countEveryMs, lines.length) || countedPhase !== `${run.round} ${run.phase}`) {
+      lines = await linesOfPhase(session, run);
+      counted = Date.now();
+      countedPhase = `${run.round} ${run.phase}`;
+    }
+    const waits = plain(lockWaits(lines).join(' '));
+    if (waits === '') progress.show(phaseLabel(run), progressDetail(run, lines));
+    else progress.show(waits);
     await setTimeout(everyMs);
   }
 }

@@ -23,7 +23,7 @@ beforeEach(async () => {
 async function wait(options: EventWaitOptions, signal: AbortSignal = new AbortController().signal) {
   const world = harness.world();
   const session = { holds: true, store: world, since: 0 };
-  const sessions = { current: () => session, recover: async () => false } as unknown as RecoverableSession;
+  const sessions = { current: () => session } as unknown as RecoverableSession;
   const progress = { show: (step: string, detail?: string) => void shown.push(`${step}: ${detail}`), clear: () => undefined };
   let over = false;
   const result = waitForEvents(sessions, waiting, { progress, signal, everyMs: 1 }, options).finally(() => {

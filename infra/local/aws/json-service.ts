@@ -4,11 +4,11 @@ import { readAll } from '../http/read-all.ts';
 
 /** An error response that the SDK turns into an exception of the same name. */
 export class ServiceError extends Error {
-  override readonly name = 'ServiceError';
   readonly code: string;
 
   constructor(code: string, message: string) {
     super(message);
+    this.name = code;
     this.code = code;
   }
 }

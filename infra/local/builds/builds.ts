@@ -66,7 +66,7 @@ interface Running {
 /** How long CodeBuild remembers an idempotency token. */
 const TOKEN_MS = 5 * 60_000;
 
-export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stamped'>, log: LocalLog, now: () => number = Date.now): Builds {
+export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stamped'> | undefined, log: LocalLog, now: () => number = Date.now): Builds {
   const projects = new Map<string, BuildProject>();
   const builds = new Map<string, Running>();
   const tokens = new Map<string, { readonly said: string; readonly id: string; readonly at: number }>();
@@ -89,7 +89,7 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
       const status = running.ending ?? (code === 0 ? 'SUCCEEDED' : 'FAILED');
       running.build = { ...running.build, status, endedAt: now(), exitCode: code };
       if (status === 'FAILED') log(`${project.name}: the build ${id} ended with ${code ?? 'a signal'}`, new Error('a tool job failed'));
-      if (!stopping) bus.put('default', completionEvent(running));
+      if (!stopping) bus?.put('default', bus.stamped(completionEvent(running)));
     });
     return build;
   }
@@ -110,7 +110,7 @@ export function createBuilds(program: BuildProgram, bus: Pick<Bus, 'put' | 'stam
       'additional-information': { environment: { 'environment-variables': own } },
       version: '1',
     };
-    return bus.stamped({ source: 'aws.codebuild', detailType: 'CodeBuild Build State Change', resources: [detail['build-id']], detail });
+    return { source: 'aws.codebuild', detailType: 'CodeBuild Build State Change', resources: [detail['build-id']], detail };
   }
 
   return {

@@ -6,16 +6,19 @@ import type { LockRecord } from './lock-record.ts';
 
 /** A connection to the process that holds the state folder. */
 export interface Attachment {
-  /** Variables that point SDK clients at the holder's emulator. */
+  /** The variables that the holder shared. */
   readonly environment: Readonly<Record<string, string>>;
   /** Disconnects, allowing the holder to exit. */
   detach(): void;
+  /** Resolves after `detach`, or when the holder exits or dies. */
+  readonly closed: Promise<void>;
 }
 
 /** Returns undefined if the holder is exiting or gone. The caller should then try to take the lock again. */
 export async function attach({ port, token }: LockRecord): Promise<Attachment | undefined> {
   const request = get({ host: '127.0.0.1', port, path: '/attach', headers: { [tokenHeader]: token }, agent: false });
   request.on('error', () => undefined); // handled below as a missing response
+  const closed = new Promise<void>((resolve) => request.on('close', resolve));
   const response = await responseOf(request);
   if (response?.statusCode !== 200) {
     request.destroy();
@@ -23,10 +26,10 @@ export async function attach({ port, token }: LockRecord): Promise<Attachment | 
   }
   const line = await firstLine(response);
   if (line === undefined) return undefined;
-  return { environment: z.record(z.string(), z.string()).parse(JSON.parse(line)), detach: () => request.destroy() };
+  return { environment: z.record(z.string(), z.string()).parse(JSON.parse(line)), closed, detach: () => request.destroy() };
 }
 
-/** Keeps the connection open after the first line. If the holder dies, the next SDK request reports it. */
+/** Keeps the connection open after the first line. */
 function firstLine(response: IncomingMessage): Promise<string | undefined> {
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
   let text = '';

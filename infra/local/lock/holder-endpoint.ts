@@ -7,7 +7,7 @@ export interface HolderEndpoint {
   /** Publishes the variables to waiting and future clients. */
   share(environment: Readonly<Record<string, string>>): void;
   attached(): number;
-  /** Lets no further command attach; resolves when none is attached any more. */
+  /** Resolves when no command is attached. From then on, none can attach. */
   alone(): Promise<void>;
   /** Closes the endpoint and all attachments. */
   close(): Promise<void>;
@@ -33,7 +33,7 @@ export async function openHolderEndpoint(token: string): Promise<HolderEndpoint>
     if (request.headers[tokenHeader] !== token) return refuse(response, 403, 'the token is not the one in the lock file');
     if (request.url === '/environment') return void response.writeHead(200, { 'content-type': 'application/json' }).end(await shared.promise);
     if (request.url !== '/attach') return refuse(response, 404, 'use /environment or /attach');
-    if (leaving) return refuse(response, 503, 'the holder is shutting down');
+    if (leaving && attached.size === 0) return refuse(response, 503, 'the holder is shutting down');
     attached.add(response);
     response.on('close', () => {
       attached.delete(response);

@@ -77,6 +77,6 @@ export function releaseLock(folder: string, { number, record }: Lock): void {
 /** Writes the record to a temporary file. */
 function draftOf(folder: string, record: LockRecord): string {
   const draft = join(folder, `draft.${record.pid}.${record.token}`);
-  writeFileSync(draft, JSON.stringify(record), { mode: 0o600 });
+  writeFileSync(draft, JSON.stringify(record), { mode: 0o600, flush: true });
   return draft;
 }

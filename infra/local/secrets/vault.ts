@@ -1,6 +1,7 @@
-import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { z } from 'zod';
+import { replaceFile } from '../durable-file.ts';
 
 export type VaultKind = 'secret' | 'parameter';
 
@@ -27,8 +28,5 @@ export function openVault(file?: string): Vault {
 
 function replace(file: string, text: string): void {
   mkdirSync(dirname(file), { recursive: true });
-  const fresh = `${file}.${process.pid}`;
-  writeFileSync(fresh, text, { mode: 0o600 });
-  chmodSync(fresh, 0o600); // the write mode applies only to new files
-  renameSync(fresh, file);
+  replaceFile(file, text);
 }

@@ -22,14 +22,3 @@ export function assumedRoles(client: STSClient): Roles {
     },
   };
 }
-
-/** Local runs have no line worker role for a stack role to trust. */
-export const localRoles: Roles = {
-  async assume(role) {
-    throw new LockkeeperError({
-      code: 'ROLE_REFUSED',
-      message: `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
-      hint: 'Run with `--stack <name>`, or use an environment whose `stacks` policy has no role.',
-    });
-  },
-};

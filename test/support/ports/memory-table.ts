@@ -1,10 +1,10 @@
 import type { Condition } from '../../../shared/ports/condition.ts';
 import type { Change, IndexQuery, Item, Key, Table, WriteResponse } from '../../../shared/ports/table.ts';
+import { applyChange } from '../../../shared/table/apply-change.ts';
+import { evaluateCondition } from '../../../shared/table/evaluate-condition.ts';
 import { indexes } from '../../../shared/table/indexes.ts';
 import { createFaults, type Faults } from '../faults/store-faults.ts';
-import { applyChange } from './apply-change.ts';
 import { copyOf } from './copy.ts';
-import { evaluateCondition } from './evaluate-condition.ts';
 import { byBytes, storedItems } from './stored-items.ts';
 
 export interface WriteCall {

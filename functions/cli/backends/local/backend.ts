@@ -14,12 +14,12 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
   const local = { ...context, storage, target: options };
   return {
     async read(use) {
-      const { repository, folder } = await resolveCheckout(cwd);
-      return storage.read(folder, (store) => use({ store, repository }));
+      const { repository } = await resolveCheckout(cwd);
+      return storage.read((store) => use({ store, repository }));
     },
     async readScope(selector, use) {
       const scope = locateScope(await resolveScope(selector, environment, cwd), defaultPlanName);
-      return storage.read(scope.folder, (store) => use({ store, repository: scope.repository }, scope));
+      return storage.read((store) => use({ store, repository: scope.repository }, scope));
     },
     async write(_purpose, use) {
       const checkout = await resolveCheckout(cwd);

@@ -28,8 +28,8 @@ beforeEach(() => {
 /** A session that starts now. */
 function session(holds: boolean): RecoverableSession {
   clock.advance(1_000);
-  const current = { holds, store, since: clock.now(), close: async () => undefined, abandon: async () => undefined };
-  return { current: () => current, recover: async () => false };
+  const current = { holds, store, since: clock.now() };
+  return { current: () => current };
 }
 
 function start(): Promise<string> {

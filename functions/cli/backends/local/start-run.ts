@@ -36,7 +36,7 @@ import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
-import type { LocalStorage } from './storage.ts';
+import { type LocalStorage, localPollMs } from './storage.ts';
 import { attribution, localUser } from './writer.ts';
 
 interface LocalContext extends Context {
@@ -44,7 +44,7 @@ interface LocalContext extends Context {
   readonly target: Target;
 }
 
-/** Runs the plan file in the working tree. Validates the input first, because opening the storage is slow. */
+/** Runs the plan file in the working tree. Validates the input first, so that a mistake creates no state. */
 export async function startLocalRun(request: StartRequest, context: LocalContext): Promise<RunOutcome> {
   const { intent, lineCommand } = request;
   const { cwd, environment, reporter, target } = context;
@@ -122,7 +122,7 @@ function withResumedState<T>(
   use: (sessions: RecoverableSession, polling: PollOptions) => Promise<T>,
 ): Promise<T> {
   return storage.write(folder, async (sessions) => {
-    const polling = { progress: reporter.progress, signal };
+    const polling = { progress: reporter.progress, signal, everyMs: localPollMs };
     throwIfInterrupted(signal);
     await resumeInterruptedRuns(sessions, polling, reporter.note);
     return use(sessions, polling);

@@ -1,5 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 
@@ -19,12 +18,9 @@ export function createStateFolder(cwd: string, stateDir: string, sim: boolean): 
   return folder;
 }
 
-/** Returns the state folder, or an empty temporary folder if there is none. Call `leave` to clean up. @throws LockkeeperError STATE_FOLDER */
-export function folderToRead(cwd: string, stateDir: string, sim: boolean): { readonly folder: string; readonly leave: () => void } {
-  const top = resolve(cwd, stateDir);
-  if (existsSync(sim ? join(top, 'sim') : top)) return { folder: createStateFolder(cwd, stateDir, sim), leave: () => undefined };
-  const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-nothing-'));
-  return { folder, leave: () => rmSync(folder, { recursive: true, force: true }) };
+/** Returns the state folder if it exists. @throws LockkeeperError STATE_FOLDER */
+export function findStateFolder(cwd: string, stateDir: string, sim: boolean): string | undefined {
+  return existsSync(resolve(cwd, stateDir, sim ? 'sim' : '.')) ? createStateFolder(cwd, stateDir, sim) : undefined;
 }
 
 /** Creates one level at a time, because Node's recursive mkdir can loop forever when a folder cannot be created under an existing parent. */

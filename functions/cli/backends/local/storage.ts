@@ -1,59 +1,77 @@
-import { join } from 'node:path';
+import { createDatabase, openDatabase } from '../../../../shared/platform/sqlite/database.ts';
 import type { Context } from '../../model/context.ts';
 import type { Target } from '../../model/input.ts';
 import type { RecoverableSession, Session, Store } from '../../model/session.ts';
-import { createStateFolder, folderToRead } from './state-folder.ts';
+import type { Connection } from './connection.ts';
+import { lockFolder, unlockFolder } from './folder-lock.ts';
+import { databaseFile, hasState, isMigrated } from './migration/migrate.ts';
+import { createStateFolder, findStateFolder } from './state-folder.ts';
+import { createLocalStore } from './store.ts';
 
 export interface StorageOptions extends Target {
   /** The command's name, shown to other processes that find the state folder in use. */
   readonly command: string;
 }
 
-/** The local backend's only access to its storage. `gitFolder` is the root of the repository. */
+/** The local backend's only access to its storage. Calls may overlap, in one process or several. */
 export interface LocalStorage {
-  /** Opens the state with no workers running. Creates no state folder. */
-  read<T>(gitFolder: string, use: (store: Store) => Promise<T>): Promise<T>;
-  /** Opens the state, and executes queued work until `use` returns. */
+  /** Opens the state without workers. Takes the lock only to migrate, and creates no state folder. */
+  read<T>(use: (store: Store) => Promise<T>): Promise<T>;
+  /** Opens the state, and executes queued work until `use` returns. `gitFolder` is the root of the repository. */
   write<T>(gitFolder: string, use: (sessions: RecoverableSession) => Promise<T>): Promise<T>;
 }
 
-/** Storage in a state folder, served by the local emulator. No other module imports `emulator/`. */
-export function createStorage({ command, stateDir, sim, concurrency }: StorageOptions, { cwd, reporter: { note, progress }, log }: Context): LocalStorage {
-  const open = async (purpose: 'read' | 'write', folder: string, gitFolder: string): Promise<Session> => {
-    const { openSession } = await import('./emulator/session.ts');
-    return openSession({ purpose, folder, gitFolder, command: `lockkeeper ${command}`, sim, note, log, ...(concurrency === undefined ? {} : { concurrency }) });
-  };
+/** How often a command checks its run. Local reads cost microseconds. */
+export const localPollMs = 20;
+
+/** By state folder. Overlapping calls share a connection and the last one closes it, so none waits for another's run. */
+const connections = new Map<string, { readonly opening: Promise<Connection>; users: number }>();
+
+export function createStorage(options: StorageOptions, context: Context): LocalStorage {
+  const { command, stateDir, sim } = options;
   return {
-    async read(gitFolder, use) {
-      const { folder, leave } = folderToRead(cwd, stateDir, sim);
-      let session: Session | undefined;
+    async read(use) {
+      const folder = findStateFolder(context.cwd, stateDir, sim);
+      const exists = folder !== undefined && hasState(folder);
+      if (exists && !isMigrated(folder)) await unlockFolder(await lockFolder(folder, command, context));
+      const database = exists ? openDatabase(databaseFile(folder)) : createDatabase(':memory:');
       try {
-        session = await open('read', folder, gitFolder);
-        return await use(session.store);
+        return await use(createLocalStore(database, context));
       } finally {
-        await session?.close();
-        leave();
+        database.close();
       }
     },
     async write(gitFolder, use) {
-      progress.show(`Starting the local emulator in ${sim ? join(stateDir, 'sim') : stateDir}`);
-      const folder = createStateFolder(cwd, stateDir, sim);
-      let session = await open('write', folder, gitFolder);
-      const recover = async (): Promise<boolean> => {
-        if (session.holds) return false;
-        await session.abandon();
-        note('The process that ran the local emulator has exited. Restarting the emulator.');
-        session = await open('write', folder, gitFolder);
-        return true;
-      };
+      const { connect } = await import('./connection.ts');
+      const folder = createStateFolder(context.cwd, stateDir, sim);
+      const shared = connections.get(folder) ?? { opening: connect({ ...options, folder, gitFolder }, context), users: 0 };
+      connections.set(folder, shared);
+      const isFirst = ++shared.users === 1;
+      let connection: Connection | undefined;
+      let ending: 'drain' | 'abandon' = 'abandon';
       try {
-        const result = await use({ current: () => session, recover }).finally(() => progress.clear());
-        await session.close();
+        connection = await shared.opening;
+        const result = await use(sessionsOn(connection, isFirst));
+        ending = 'drain';
         return result;
-      } catch (error) {
-        await session.abandon();
-        throw error;
+      } finally {
+        context.reporter.progress.clear();
+        if (--shared.users === 0) {
+          connections.delete(folder);
+          await connection?.close(ending);
+        }
       }
+    },
+  };
+}
+
+/** A call that joins running workers is like an attached command: the active runs that it finds were not interrupted. */
+function sessionsOn({ store, workingSince }: Connection, isFirst: boolean): RecoverableSession {
+  const joinedWorkers = !isFirst && workingSince() !== undefined;
+  return {
+    current(): Session {
+      const since = workingSince();
+      return { store, holds: since !== undefined && !joinedWorkers, since: since ?? 0 };
     },
   };
 }

@@ -12,8 +12,8 @@ import { wakeAwaitingRuns } from './wake-awaiting.ts';
 const polling = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
 
 function session(harness: Harness, holds = true): RecoverableSession {
-  const current = { holds, store: harness.world(), since: harness.clock.now(), close: async () => undefined, abandon: async () => undefined };
-  return { current: () => current, recover: async () => false };
+  const current = { holds, store: harness.world(), since: harness.clock.now() };
+  return { current: () => current };
 }
 
 async function awaitingRun(harness: Harness): Promise<string> {

@@ -24,6 +24,7 @@ import { followRun } from '../../runs/poll-run.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { Writer } from '../backend.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
+import { localPollMs } from './storage.ts';
 
 export const localUser = () => ({ name: userInfo().username, through: 'machine' }) as const;
 
@@ -32,7 +33,7 @@ export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start:
 
 /** Writes directly to the local state. */
 export function createLocalWriter(sessions: RecoverableSession, { repository, folder }: Checkout, { reporter: { note, progress }, signal }: Context): Writer {
-  const polling = { progress, signal };
+  const polling = { progress, signal, everyMs: localPollMs };
   const store = (): Store => sessions.current().store;
   return {
     get store() {

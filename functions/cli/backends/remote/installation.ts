@@ -40,11 +40,10 @@ const outdated = (name: string): LockkeeperError =>
     hint: 'Update it with `npx cdk deploy` (docs/guides/upgrade.md). Until then, use the CLI version it was deployed with.',
   });
 
-/** Adapts an installation to the session interface used for polling. There is nothing to lock or close. */
+/** Adapts an installation to the session interface used for polling. */
 export function remoteSession({ store }: Installation): RecoverableSession {
-  const leave = async () => undefined;
-  const session = { holds: false, store, since: 0, close: leave, abandon: leave };
-  return { current: () => session, recover: async () => false };
+  const session = { holds: false, store, since: 0 };
+  return { current: () => session };
 }
 
 /** @throws LockkeeperError NOT_FOUND */

@@ -1,4 +1,4 @@
-import type { Change, Item, Key } from '../../../shared/ports/table.ts';
+import type { Change, Item, Key } from '../ports/table.ts';
 
 /**
  * Applies a change with DynamoDB's semantics: any update creates a missing item, and an empty set is removed. Returns undefined for a delete.

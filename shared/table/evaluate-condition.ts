@@ -1,5 +1,5 @@
-import type { Condition } from '../../../shared/ports/condition.ts';
-import type { Item } from '../../../shared/ports/table.ts';
+import type { Condition } from '../ports/condition.ts';
+import type { Item } from '../ports/table.ts';
 
 /** Evaluates a condition as DynamoDB does. */
 export function evaluateCondition(condition: Condition, item: Item | undefined): boolean {

@@ -1,0 +1,75 @@
+import { openDatabase } from '../../../../shared/platform/sqlite/database.ts';
+import { count } from '../../../../shared/render/text/labels.ts';
+import type { Context } from '../../model/context.ts';
+import { handshake, lockFolder, releaseOnFailure, unlockFolder } from './folder-lock.ts';
+import { databaseFile } from './migration/migrate.ts';
+import { createLocalStore, type LocalStore } from './store.ts';
+import { startWorkers, type WorkerOptions, type Workers } from './workers/workers.ts';
+
+/** This process's use of a state folder for writing. Every process writes to the database, but only the lock holder runs workers. */
+export interface Connection {
+  readonly store: LocalStore;
+  /** When this process started its workers, in epoch ms. Undefined while another process runs them. @throws if the workers or a takeover failed. */
+  workingSince(): number | undefined;
+  /** `drain` first waits for attached commands and queued control steps. After `abandon`, an attached command takes over. */
+  close(how: 'drain' | 'abandon'): Promise<void>;
+}
+
+/** @throws LockkeeperError STATE_FOLDER; Interrupted */
+export async function connect(options: WorkerOptions & { readonly command: string }, context: Context): Promise<Connection> {
+  const { folder, command } = options;
+  const { note } = context.reporter;
+  let lock = await lockFolder(folder, command, context);
+  const database = await releaseOnFailure(lock, () => openDatabase(databaseFile(folder)));
+  const store = createLocalStore(database, context);
+  let workers: Workers | undefined;
+  let takeover: Promise<void> | undefined;
+  let failure: unknown;
+  let closing = false;
+  const fail = (error: unknown): void => {
+    failure ??= error;
+  };
+
+  async function join(): Promise<void> {
+    if (lock.held) {
+      workers = await startWorkers(store, options, context, fail);
+      return lock.share(handshake);
+    }
+    note(`Using the workers of \`${lock.holder.command}\` (process ${lock.holder.pid}), with the credentials of that process.`);
+    void lock.closed.then(() => {
+      if (!closing) takeover = takeOver().catch(fail);
+    });
+  }
+
+  async function takeOver(): Promise<void> {
+    lock = await lockFolder(folder, command, context);
+    if (lock.held) note('The process that ran the workers has exited. Taking over.');
+    await join();
+  }
+
+  async function close(how: 'drain' | 'abandon'): Promise<void> {
+    closing = true;
+    await takeover;
+    try {
+      if (how === 'drain' && lock.held && workers) {
+        if (lock.attached() > 0) note(`Waiting for ${count(lock.attached(), 'other command')} in this folder to finish.`);
+        await lock.alone();
+        await workers.drain();
+      }
+      await workers?.stop();
+    } finally {
+      database.close();
+      await unlockFolder(lock);
+    }
+  }
+
+  await join().catch((error: unknown) => close('abandon').then(() => Promise.reject(error)));
+  return {
+    store,
+    close,
+    workingSince() {
+      if (failure !== undefined) throw failure;
+      return workers?.since;
+    },
+  };
+}

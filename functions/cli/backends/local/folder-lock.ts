@@ -1,0 +1,45 @@
+import { setTimeout } from 'node:timers/promises';
+import { type Attached, acquireOrAttach, type Held } from '../../../../infra/local/lock-file.ts';
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import type { Context } from '../../model/context.ts';
+import { throwIfInterrupted } from '../../model/interrupted.ts';
+import { migrate } from './migration/migrate.ts';
+
+/** What a holder tells attached commands once its workers run. An older CLI sends its emulator's endpoints instead. */
+export const handshake = { LOCKKEEPER_STORAGE: 'sqlite' } as const;
+
+const olderCliTimeoutMs = 30_000;
+
+/**
+ * Locks the state folder or attaches to its holder, after waiting for any older CLI to exit. Either way the database then exists.
+ * @throws LockkeeperError STATE_FOLDER; Interrupted
+ */
+export async function lockFolder(folder: string, command: string, { reporter, signal }: Pick<Context, 'reporter' | 'signal'>): Promise<Held | Attached> {
+  const end = Date.now() + olderCliTimeoutMs;
+  for (;;) {
+    const lock = await acquireOrAttach(folder, { command: `lockkeeper ${command}` });
+    if (lock.held) {
+      await releaseOnFailure(lock, () => migrate(folder, reporter.note));
+      return lock;
+    }
+    if (lock.environment['LOCKKEEPER_STORAGE'] === handshake.LOCKKEEPER_STORAGE) return lock;
+    lock.detach();
+    const holder = `\`${lock.holder.command}\` (process ${lock.holder.pid}) of another Lockkeeper version`;
+    if (Date.now() > end)
+      throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${folder} is in use by ${holder}.`, hint: 'Try again when it has finished.' });
+    reporter.progress.show(`Waiting for ${holder}`);
+    throwIfInterrupted(signal);
+    await setTimeout(200);
+  }
+}
+
+export const unlockFolder = async (lock: Held | Attached): Promise<void> => (lock.held ? lock.release() : lock.detach());
+
+export async function releaseOnFailure<T>(lock: Held | Attached, work: () => T | Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    await unlockFolder(lock);
+    throw error;
+  }
+}

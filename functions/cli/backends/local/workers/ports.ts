@@ -1,0 +1,88 @@
+import { join } from 'node:path';
+import { openVault } from '../../../../../infra/local/secrets/vault.ts';
+import { registry } from '../../../../../shared/adapters/registry.ts';
+import { LockkeeperError } from '../../../../../shared/errors/error.ts';
+import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
+import { simulatedSource } from '../../../../../shared/platform/secrets/simulated-source.ts';
+import type { Roles } from '../../../../../shared/ports/roles.ts';
+import { withoutCredentials } from '../../../../../shared/redact/credentials.ts';
+import { createRedactor } from '../../../../../shared/redact/redactor.ts';
+import type { Ports } from '../../../../../shared/runtime/ports.ts';
+import { createOpBinder } from '../../../../runtime/settings.ts';
+import type { Context } from '../../../model/context.ts';
+import { createLocalLog, type LocalStore } from '../store.ts';
+import { loadKeys, localSecretSource } from './secrets.ts';
+import { localStateMachine } from './state-machine.ts';
+import { localToolRunner } from './tool-runner.ts';
+
+export interface PortOptions {
+  /** The state folder. */
+  readonly folder: string;
+  readonly gitFolder: string;
+  readonly sim: boolean;
+}
+
+export interface JobPorts {
+  /** Creates the ports of one job, which has its own redactor. */
+  create(): Ports;
+  close(): Promise<void>;
+}
+
+/** The composition root of local runs. It loads no AWS SDK. */
+export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }: PortOptions, context: Context): Promise<JobPorts> {
+  const vault = openVault(join(folder, 'secrets.json'));
+  const keys = loadKeys(vault);
+  const cloud = sim ? await startSimulation(folder) : undefined;
+  const environment: Context['environment'] = { ...context.environment, SECRETS_SOURCE: undefined, ...cloud?.variables };
+  const harmless = withoutCredentials(environment);
+  const credentials = Object.fromEntries(Object.entries(environment).filter(([name]) => !Object.hasOwn(harmless, name)));
+  const tools = localToolRunner(folder, store.queues, context);
+  const machine = localStateMachine(store.queues, context.log);
+  const codeHost = gitCodeHost(gitFolder);
+  const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
+    ...store,
+    registry,
+    keys,
+    tools,
+    machine,
+    codeHost,
+    roles: localRoles,
+    bus: { publish: async () => undefined },
+    stack: 'embedded',
+    // Scheduled scans and clean-ups belong to an installation.
+    serves: () => false,
+    variable: (name) => environment[name],
+    // `--sim` works on any branch.
+    ...(sim ? { simulated: true, codeHost: { ...codeHost, isUnpushed: async () => false } } : {}),
+  };
+  return {
+    create() {
+      const redactor = createRedactor();
+      redactor.registerEnvironment(credentials);
+      const job = { ...shared, redactor, log: createLocalLog(context, redactor) };
+      return { ...job, bindOp: createOpBinder(environment, job), secrets: sim ? simulatedSource : localSecretSource(vault, environment, job) };
+    },
+    async close() {
+      await tools.close();
+      await machine.close();
+      await cloud?.stop();
+    },
+  };
+}
+
+async function startSimulation(folder: string): Promise<{ variables: Record<string, string>; stop(): Promise<void> }> {
+  const { fakeVariables, startFakeCloud } = await import('../fake-cloud.ts');
+  const cloud = await startFakeCloud(folder);
+  return { variables: fakeVariables(cloud), stop: () => cloud.stop() };
+}
+
+/** Local runs have no line worker role for a stack role to trust. */
+const localRoles: Roles = {
+  async assume(role) {
+    throw new LockkeeperError({
+      code: 'ROLE_REFUSED',
+      message: `The role ${role} can only be assumed by a deployed installation. Local runs use \`stacks.env\` and \`stacks.secrets\`.`,
+      hint: 'Run with `--stack <name>`, or use an environment whose `stacks` policy has no role.',
+    });
+  },
+};

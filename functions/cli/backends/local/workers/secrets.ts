@@ -1,0 +1,38 @@
+import { randomBytes } from 'node:crypto';
+import type { Vault } from '../../../../../infra/local/secrets/vault.ts';
+import { commandSource } from '../../../../../shared/platform/secrets/command-source.ts';
+import { environmentSource } from '../../../../../shared/platform/secrets/environment-source.ts';
+import { routeByScheme } from '../../../../../shared/platform/secrets/secret-router.ts';
+import type { WorkerPorts } from '../../../../../shared/runtime/ports.ts';
+import { encryptionKey, fingerprintKey } from '../../../../../shared/secrets/keys.ts';
+import type { SecretSource } from '../../../../../shared/secrets/source.ts';
+import type { Context } from '../../../model/context.ts';
+
+const prefix = 'lockkeeper';
+
+/** Reads the state folder's keys, generating them on first use. */
+export function loadKeys(vault: Vault): WorkerPorts['keys'] {
+  const load = (name: string): string => {
+    const secret = vault.read('secret', `${prefix}/${name}`) ?? JSON.stringify({ id: '1', key: randomBytes(32).toString('hex') });
+    vault.write('secret', `${prefix}/${name}`, secret);
+    return secret;
+  };
+  return { fingerprint: fingerprintKey(load('fingerprint-key')), sealing: encryptionKey(load('sealing-key'), randomBytes) };
+}
+
+/** Resolves references from environment variables, the vendors' CLIs and the state folder's `secrets.json`. */
+export function localSecretSource(
+  vault: Vault,
+  environment: Context['environment'],
+  { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>,
+): SecretSource {
+  const commands = { environment, redactor, timeoutMs: Math.min(30_000, timing.functionTimeout / 2) };
+  const stored: SecretSource = { resolve: async (...args) => (await import('./stored-secrets.ts')).storedSecretSource(vault, prefix).resolve(...args) };
+  return routeByScheme({
+    env: environmentSource(environment),
+    'aws-sm': stored,
+    ssm: stored,
+    doppler: commandSource('doppler', commands),
+    op: commandSource('op', commands),
+  });
+}

@@ -1,0 +1,59 @@
+import { visibilityOf } from '../../../../../infra/constructs/timing.ts';
+import { deadLetterJob } from '../../../../dead-letter/job.ts';
+import { lineJob } from '../../../../line-worker/job.ts';
+import { controlJob } from '../../../../run-controller/job.ts';
+import { runPeriodicTasks } from '../../../../schedule/periodic.ts';
+import type { Context } from '../../../model/context.ts';
+import type { LocalStore } from '../store.ts';
+import { consume } from './consumer.ts';
+import { openJobPorts, type PortOptions } from './ports.ts';
+
+export interface WorkerOptions extends PortOptions {
+  /** Lines processed at a time. */
+  readonly concurrency?: number | undefined;
+}
+
+export interface Workers {
+  /** When they started, in epoch ms. */
+  readonly since: number;
+  /** Waits briefly for the control steps that follow a run's end or pause. */
+  drain(): Promise<void>;
+  /** Waits briefly for running jobs. Unfinished work stays queued for the next command. */
+  stop(): Promise<void>;
+}
+
+const graceMs = 5_000;
+const sweepEveryMs = 15 * 60_000;
+
+/** Runs the deployed queue handlers and the sweep in this process. `onError` receives failures of the queues, not of jobs. */
+export async function startWorkers(store: LocalStore, options: WorkerOptions, context: Context, onError: (error: unknown) => void): Promise<Workers> {
+  const since = store.clock.now();
+  const ports = await openJobPorts(store, options, context);
+  const open = async () => ports.create();
+  const log = () => store.log;
+  const common = { visibilitySeconds: visibilityOf(store.timing.functionTimeout / 1000), onError };
+  const control = consume(store.queues, { ...common, queue: 'control', concurrency: 10, handler: (requeue) => controlJob(open, requeue, log) });
+  const consumers = [
+    control,
+    consume(store.queues, { ...common, queue: 'lines', concurrency: options.concurrency ?? 50, handler: (requeue) => lineJob(open, requeue, log) }),
+    consume(store.queues, { ...common, queue: 'dead', concurrency: 2, handler: (requeue) => deadLetterJob(ports.create, requeue, log) }),
+  ];
+  const sweep = setInterval(() => runPeriodicTasks(store).catch((error: unknown) => context.log('the sweep failed', error)), sweepEveryMs);
+  return {
+    since,
+    drain: () => withinGrace(control.idle()),
+    async stop() {
+      clearInterval(sweep);
+      for (const consumer of consumers) consumer.stop();
+      await withinGrace(Promise.all(consumers.map((consumer) => consumer.idle())));
+      await ports.close();
+    },
+  };
+}
+
+async function withinGrace(work: Promise<unknown>): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const timer = setTimeout(resolve, graceMs);
+  await Promise.race([work, promise]);
+  clearTimeout(timer);
+}
