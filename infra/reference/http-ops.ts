@@ -46,7 +46,7 @@ const commonRules = [
 ].join(' ');
 
 export const resourceText = [
-  'Manages one object in any JSON API.',
+  'Manages one object in any JSON API. [HTTP APIs](../guides/http.md) covers OAuth2, GraphQL, paging and ETags.',
   '`find.match` must select at most one object; without `find`, the object is at `read.path`. A create sends `match`, `fields` and `create.body`. If the object already exists, the create fails and the next plan shows `adopt`. Differences in `fields` are errors unless the line has `update`. The API must return `fields` as written, so put write-only values in `create.body`. An object that never becomes ready fails with `WAIT_TIMEOUT`.',
   'The ledger stores the lookup and delete requests, so a destroy needs no plan.',
   resourceExample,
@@ -54,7 +54,7 @@ export const resourceText = [
 
 export const listItemText = [
   'Manages one item in a shared list, delimited string or map inside a parent object.',
-  'Lockkeeper reads, modifies and writes the collection, up to three times, preserving other items and their order. A lock excludes other runs, but a simultaneous write by another client can be lost. With `shape: map` and `send: field`, only the entry is sent, as a merge patch. Removal succeeds if the parent is gone. Other items are reported as unmanaged.',
+  'Lockkeeper reads, modifies and writes the collection, up to three times, preserving other items and their order. A lock excludes other runs, but a simultaneous write by another client can be lost without `if_match`. With `shape: map` and `send: field`, only the entry is sent, as a merge patch. Removal succeeds if the parent is gone. Other items are reported as unmanaged.',
   listItemExample,
 ].join('\n\n');
 

@@ -92,7 +92,7 @@ export function policyPage(): string {
     `### Drift\n\n${keyTable(policyParts.drift)}\n\nIgnore rules:\n\n${keyTable(policyParts.ignored)}`,
     `### Secrets\n\n\`env://NAME\` always resolves within the run's environment. \`doppler://\` and \`op://\` references must be listed in \`secrets\`, as must \`aws-sm://\` and \`ssm://\` references outside \`lockkeeper/<environment>/\`. \`*\` matches zero or more characters. No entry grants access to Lockkeeper's own secrets or another environment's.`,
     `### Provider blocks\n\nA plan's provider block must contain every key and value of one listed block, recursively. Extra keys are allowed, so \`[{}]\` allows any block. Values are compared literally: list a project by both ID and name if plans use both.`,
-    `### Hosts\n\nList the host of each \`base_url\`, with its port if non-default. There are no wildcards. A line whose host cannot be determined is refused.`,
+    `### Hosts\n\nList the host of each \`base_url\`, \`token_url\` and \`request.url\`, with its port if non-default. There are no wildcards. A line whose host cannot be determined is refused.`,
     `### Violations\n\nA violation ends the run with \`POLICY_DENIED\` before any secret is read. The message names the line and the list to change.`,
     `## Validation errors\n\n${yaml(invalidExample, 'mistaken-policy')}\n\nAll errors are reported together:\n\n\`\`\`text\n${problems()}\n\`\`\``,
     'An invalid policy blocks runs until it is fixed on the default branch. Previews of closed pull requests are still destroyed, unless their lines were protected when last applied and so need approval.',

@@ -56,7 +56,7 @@ function read(request: SimRequest, scene: SimContext): SimResponse {
 
 function create(request: SimRequest, scene: SimContext): SimResponse {
   const path = pathOf(request);
-  const body = bodyOf(request);
+  const body = request.text === '' ? {} : bodyOf(request);
   if (body === undefined) return restError(400, 'a JSON object or a form is expected');
   const { unique, existsStatus } = scene.world.rest.settings;
   if (!isList(path)) return merge(request, scene);

@@ -140,7 +140,7 @@ export function checkInputsReady(
       return { status: 'blocked', problem: { code: 'SECRET_UNRESOLVED', message: `${path}: ${failures[value.ref] ?? `${value.ref} has no value`}.` } };
     const [first] = pendingIn(value);
     const failed = first === undefined ? undefined : findFailedInput(params, needed);
-    if (failed) return { status: 'skipped', problem: failed };
+    if (failed) return { status: failed.code === 'OUTPUT_UNAVAILABLE' ? 'blocked' : 'skipped', problem: failed };
     if (first !== undefined) return { status: 'waiting', waitingOn: splitReference(first).line, waitingFor: 'deploy' };
   }
   return undefined;

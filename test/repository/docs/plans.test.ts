@@ -35,6 +35,7 @@ describe('example plans', () => {
     const played = plans.filter(
       ({ page, body }) =>
         body.includes('clerk') ||
+        page === 'docs/guides/http.md' || // in test/contract/http
         ['README.md', 'docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
     );
