@@ -51,6 +51,9 @@ const variables: Readonly<Record<string, string>> = {
 
 /** Generation fails if an op is missing here or no longer exists. */
 const ops: Readonly<Record<string, string>> = {
+  'cloudflare.pages_env': 'Variables and secrets of a Cloudflare Pages environment. See [Cloudflare Pages](../guides/cloudflare.md).',
+  'launchdarkly.flag_target': 'Serves one variation of a feature flag to one context key. See [LaunchDarkly](../guides/launchdarkly.md).',
+  'netlify.env': 'Values of environment variables in one Netlify deploy context. See [Netlify](../guides/netlify.md).',
   'clerk.redirect_allow':
     'Allows a redirect URL for a native app, such as an Expo app. Clerk documents no effect on web sign-in, so web previews do not need it. The secret key selects the Clerk instance.',
   'http.action': actionText,
