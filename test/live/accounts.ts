@@ -1,9 +1,10 @@
 /** Which accounts `npm run test:live` uses. It reads the given variables only: no profile, no instance role, no metadata service. */
+import { isProduction } from '../../shared/adapters/launchdarkly/environment.ts';
 import type { ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 import { type AwsTarget, emulatorAt } from '../contract/aws-target.ts';
 
-export type ProviderName = 'neon' | 'vercel' | 'clerk';
+export type ProviderName = 'neon' | 'vercel' | 'clerk' | 'netlify' | 'cloudflare' | 'launchdarkly';
 
 export interface ProviderAccount {
   readonly adapter: ProviderName;
@@ -24,7 +25,14 @@ const neverRun = ['vercel.deploy: its deployments cannot be removed by the op', 
 
 export function accountsOf(variables: Environment): Accounts {
   const aws = awsOf(variables);
-  const providers = [neonOf(variables), vercelOf(variables), clerkOf(variables)];
+  const providers = [
+    accountOf(variables, 'neon', 'branch', 'NEON_API_KEY', ['project']),
+    vercelOf(variables),
+    clerkOf(variables),
+    accountOf(variables, 'netlify', 'env', 'NETLIFY_AUTH_TOKEN', ['site']),
+    accountOf(variables, 'cloudflare', 'pages_env', 'CLOUDFLARE_API_TOKEN', ['account', 'project']),
+    launchDarklyOf(variables),
+  ];
   const noRole = typeof aws !== 'string' && !aws.roleArn ? ['Step Functions: set LOCKKEEPER_LIVE_SFN_ROLE_ARN'] : [];
   return {
     aws: typeof aws === 'string' ? undefined : aws,
@@ -55,9 +63,17 @@ function awsOf(variables: Environment): AwsTarget | string {
   return lacking('DynamoDB, S3, SQS, Step Functions', required, Object.keys(required)) ?? target;
 }
 
-function neonOf(variables: Environment): ProviderAccount | string {
-  const { NEON_API_KEY: credential = '', LOCKKEEPER_LIVE_NEON_PROJECT: project = '', NEON_API_URL: url } = variables;
-  return lacking('neon.branch', variables, ['NEON_API_KEY', 'LOCKKEEPER_LIVE_NEON_PROJECT']) ?? { adapter: 'neon', credential, provider: { project }, url };
+/** Reads each key of the provider block from `LOCKKEEPER_LIVE_<ADAPTER>_<KEY>`. */
+function accountOf(variables: Environment, adapter: ProviderName, op: string, token: string, keys: readonly string[]): ProviderAccount | string {
+  const nameOf = (key: string): string => `LOCKKEEPER_LIVE_${adapter}_${key}`.toUpperCase();
+  const provider = Object.fromEntries(keys.map((key) => [key, variables[nameOf(key)] ?? '']));
+  const account = { adapter, credential: variables[token] ?? '', provider, url: variables[`${adapter.toUpperCase()}_API_URL`] };
+  return lacking(`${adapter}.${op}`, variables, [token, ...keys.map(nameOf)]) ?? account;
+}
+
+function launchDarklyOf(variables: Environment): ProviderAccount | string {
+  const account = accountOf(variables, 'launchdarkly', 'flag_target', 'LAUNCHDARKLY_ACCESS_TOKEN', ['project', 'environment']);
+  return typeof account !== 'string' && isProduction(account.provider) ? 'launchdarkly.flag_target: use a test environment, not production' : account;
 }
 
 function vercelOf(variables: Environment): ProviderAccount | string {

@@ -87,12 +87,15 @@ describe('cleaning up', () => {
     return { stop: connection.stop, exists: async () => (await op.read(params, call)).resources.length > 0 };
   }
 
-  test.each(['neon', 'vercel', 'clerk'])('%s: a create with a lost response is removed, and resources of other runs stay', async (name) => {
-    const sim = await startSim();
-    onTestFinished(() => sim.stop());
-    const account = accountsOf(fakeVariables(sim)).providers.find(({ adapter }) => adapter === name) as ProviderAccount;
-    const [ours, theirs] = [await create(account), await create(account)];
-    await ours.stop();
-    expect([await ours.exists(), await theirs.exists()]).toEqual([false, true]);
-  });
+  test.each(['neon', 'vercel', 'clerk', 'netlify', 'cloudflare', 'launchdarkly'])(
+    '%s: a create with a lost response is removed, and resources of other runs stay',
+    async (name) => {
+      const sim = await startSim();
+      onTestFinished(() => sim.stop());
+      const account = accountsOf(fakeVariables(sim)).providers.find(({ adapter }) => adapter === name) as ProviderAccount;
+      const [ours, theirs] = [await create(account), await create(account)];
+      await ours.stop();
+      expect([await ours.exists(), await theirs.exists()]).toEqual([false, true]);
+    },
+  );
 });

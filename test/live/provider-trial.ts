@@ -12,16 +12,18 @@ import type { ProviderAccount, ProviderName } from './accounts.ts';
 
 const secrets = { 'env://SECRET': 'not-a-real-secret' };
 
+function variablesFor(name: string): Params {
+  const prefix = name.replaceAll('-', '_').toUpperCase();
+  return { [`${prefix}_SECRET`]: { secret: 'env://SECRET' }, [`${prefix}_LEVEL`]: 3 };
+}
+
 const lines: Readonly<Record<ProviderName, { readonly op: string; params(name: string): Params }>> = {
   neon: { op: 'branch', params: (name) => ({ name }) },
-  vercel: {
-    op: 'env',
-    params(name) {
-      const prefix = name.replaceAll('-', '_').toUpperCase();
-      // For every branch, so that the project needs no connected repository.
-      return { branch: '*', values: { [`${prefix}_SECRET`]: { secret: 'env://SECRET' }, [`${prefix}_LEVEL`]: 3 } };
-    },
-  },
+  // For every branch, so that the project needs no connected repository.
+  vercel: { op: 'env', params: (name) => ({ branch: '*', values: variablesFor(name) }) },
+  netlify: { op: 'env', params: (name) => ({ branch: name, values: variablesFor(name) }) },
+  cloudflare: { op: 'pages_env', params: (name) => ({ vars: variablesFor(name) }) },
+  launchdarkly: { op: 'flag_target', params: (key) => ({ flag: 'lockkeeper-test', key }) },
   clerk: { op: 'redirect_allow', params: (name) => ({ url: `https://${name}.example.com/sso-callback` }) },
 };
 

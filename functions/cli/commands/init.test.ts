@@ -138,8 +138,25 @@ describe('init without a plan file', () => {
   });
 
   it('reports providers without an adapter', async () => {
-    write('netlify.toml', '');
-    expect(render(await start())).toContain('? Netlify: netlify.toml. No built-in adapter supports this provider. Use `http.resource`');
+    write('wrangler.toml', 'name = "api"\nmain = "src/index.ts"\n');
+    expect(render(await start())).toContain('? Cloudflare Workers: wrangler.toml. No built-in adapter supports this provider. Use `http.resource`');
+  });
+
+  it('wires a Netlify site to the database, and lists the LaunchDarkly keys to fill in', async () => {
+    write('.netlify/state.json', '{"siteId":"site-1234"}');
+    write('package.json', JSON.stringify({ dependencies: { '@netlify/neon': '1', '@clerk/nextjs': '1', '@launchdarkly/node-server-sdk': '1' } }));
+    expect(render(await start())).toContain('providers.launchdarkly.environment');
+    expect(read()).toMatch(/site: site-1234.*adapter: netlify.*DATABASE_URL: \{ from: db.connection_string \}.*op: flag_target/s);
+    expect(read()).not.toContain('vercel');
+  });
+
+  it.each([
+    ['wrangler.toml', '# name = "old"\nname = \'shop\'\npages_build_output_dir = "dist"\n[vars]\nname = "other"\nmain = "x"\n'],
+    ['wrangler.jsonc', '// Pages\n{ "$schema": "https://a.example/s", "name": "shop", "bindings": [{ "name": "other" }], /* "name": "old" */ }'],
+  ])('reads the Pages project from %s', async (file, text) => {
+    write(file, text);
+    await start();
+    expect(read()).toMatch(/project: shop\n.*op: pages_env/s);
   });
 
   it('only prints the file with --dry-run', async () => {

@@ -1,9 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isPlainMap } from '../../../shared/errors/quoted.ts';
+import { wranglerFiles, wranglerSettings } from './wrangler.ts';
 
 /** A provider that a starter plan has lines for. */
-export type KnownProvider = 'neon' | 'vercel' | 'clerk';
+export type KnownProvider = 'neon' | 'vercel' | 'clerk' | 'netlify' | 'cloudflare' | 'launchdarkly';
 
 /** The providers detected in a repository. Contains no variable values. */
 export interface Detected {
@@ -11,7 +12,7 @@ export interface Detected {
   /** Providers without a built-in adapter. */
   readonly unsupported: readonly { readonly name: string; readonly evidence: readonly string[]; readonly pointer: string }[];
   /** Ids from the providers' own CLI configuration files. */
-  readonly ids: { readonly vercelProject?: string; readonly vercelTeam?: string; readonly neonProject?: string };
+  readonly ids: { readonly [name in 'vercelProject' | 'vercelTeam' | 'neonProject' | 'netlifySite' | 'cloudflareAccount' | 'cloudflareProject']?: string };
   /** Variable names from files such as `.env.example`, which are safe to show. */
   readonly variables: readonly string[];
 }
@@ -38,19 +39,19 @@ const known: Readonly<Record<KnownProvider, ProviderSignature>> = {
     variables: ['VERCEL_TOKEN', 'VERCEL_PROJECT_ID', 'VERCEL_ORG_ID', 'VERCEL_OIDC_TOKEN'],
   },
   clerk: { name: 'Clerk', packages: /^@clerk\//, files: ['.clerk'], variables: ['CLERK_SECRET_KEY', 'NEXT_PUBLIC_CLERK_PUBLISHABLE_KEY'] },
+  netlify: {
+    name: 'Netlify',
+    packages: /^@netlify\/(?!neon$)|^netlify-cli$/,
+    files: ['netlify.toml', '.netlify/state.json'],
+    variables: ['NETLIFY_AUTH_TOKEN', 'NETLIFY_SITE_ID'],
+  },
+  cloudflare: { name: 'Cloudflare', packages: /^wrangler$|^@cloudflare\//, files: wranglerFiles, variables: ['CLOUDFLARE_API_TOKEN'] },
+  launchdarkly: { name: 'LaunchDarkly', packages: /launchdarkly/, files: [], variables: ['LAUNCHDARKLY_SDK_KEY', 'LAUNCHDARKLY_ACCESS_TOKEN'] },
 };
 
 const others: readonly ProviderSignature[] = [
-  { name: 'Netlify', packages: /^@netlify\/(?!neon$)|^netlify-cli$/, files: ['netlify.toml', '.netlify/state.json'], variables: ['NETLIFY_AUTH_TOKEN'] },
-  {
-    name: 'Cloudflare',
-    packages: /^wrangler$|^@cloudflare\//,
-    files: ['wrangler.toml', 'wrangler.json', 'wrangler.jsonc'],
-    variables: ['CLOUDFLARE_API_TOKEN'],
-  },
   { name: 'Supabase', packages: /^@supabase\/|^supabase$/, files: ['supabase/config.toml'], variables: ['SUPABASE_ACCESS_TOKEN', 'SUPABASE_SERVICE_ROLE_KEY'] },
   { name: 'PlanetScale', packages: /^@planetscale\//, files: [], variables: ['PLANETSCALE_SERVICE_TOKEN'] },
-  { name: 'LaunchDarkly', packages: /launchdarkly/, files: [], variables: ['LAUNCHDARKLY_SDK_KEY', 'LAUNCHDARKLY_ACCESS_TOKEN'] },
 ];
 
 const pointer = 'No built-in adapter supports this provider. Use `http.resource` or `http.list_item` for its JSON API, or write an adapter.';
@@ -68,13 +69,23 @@ export function detect(folder: string): Detected {
     ...dotenv.flatMap((path) => variables.filter((name) => definesVariable(read(path), name)).map((name) => `${path}: ${name}`)),
   ];
   const found = (Object.entries(known) as [KnownProvider, ProviderSignature][]).map(([id, sign]) => ({ id, name: sign.name, evidence: evidence(sign) }));
-  const unsupported = others.map((sign) => ({ name: sign.name, evidence: evidence(sign), pointer }));
+  const wrangler = wranglerSettings(wranglerFiles.map(read).find(Boolean) ?? '');
+  const isWorker = 'main' in wrangler && !('pages_build_output_dir' in wrangler);
+  const workers = isWorker ? [{ ...known.cloudflare, name: 'Cloudflare Workers' }] : [];
+  const unsupported = [...others, ...workers].map((sign) => ({ name: sign.name, evidence: evidence(sign), pointer }));
   const vercel = jsonOf(read('.vercel/project.json'));
   const neon = jsonOf(read('.neon'));
   return {
-    found: found.filter((one) => one.evidence.length > 0),
+    found: found.filter((one) => one.evidence.length > 0 && !(isWorker && one.id === 'cloudflare')),
     unsupported: unsupported.filter((one) => one.evidence.length > 0),
-    ids: { ...idIn(vercel, 'projectId', 'vercelProject'), ...idIn(vercel, 'orgId', 'vercelTeam'), ...idIn(neon, 'projectId', 'neonProject') },
+    ids: {
+      ...idIn(vercel, 'projectId', 'vercelProject'),
+      ...idIn(vercel, 'orgId', 'vercelTeam'),
+      ...idIn(neon, 'projectId', 'neonProject'),
+      ...idIn(jsonOf(read('.netlify/state.json')), 'siteId', 'netlifySite'),
+      ...idIn(wrangler, 'account_id', 'cloudflareAccount'),
+      ...idIn(wrangler, 'name', 'cloudflareProject'),
+    },
     variables: dotenv.filter((path) => /\.(example|sample|template)$/.test(path)).flatMap((path) => exampleNames(read(path))),
   };
 }

@@ -1,5 +1,6 @@
 import type { Detected, KnownProvider } from './detect.ts';
 import { scalarText } from './line-text.ts';
+import { type SectionInput, starterSections } from './starter-sections.ts';
 
 /** A starter plan file, and the placeholders that the user must fill in. */
 export interface Starter {
@@ -15,7 +16,7 @@ const placeholders = { neon: 'fill-in-the-neon-project-id', vercel: 'fill-in-the
 const maxSuggestedVariables = 20;
 
 /** Variables that belong to Lockkeeper or a provider's tooling rather than to the application. */
-const toolingVariables = /^(NEON_|VERCEL_|LOCKKEEPER_|NODE_ENV$|PORT$|CI$)/;
+const toolingVariables = /^(NEON_|VERCEL_|NETLIFY_|LAUNCHDARKLY_ACCESS_TOKEN$|CLOUDFLARE_API_TOKEN$|LOCKKEEPER_|NODE_ENV$|PORT$|CI$)/;
 
 /** Generates a plan file for the detected providers. It is valid even with its placeholders. */
 export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 'ids' | 'variables'>, stackRows: readonly string[] = []): Starter {
@@ -30,10 +31,11 @@ export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 
     return { text: [...head, ...stackRows.slice(1), ''].join('\n'), todo: [], assumed: false };
   }
   const assumed = found.length === 0;
-  const has = (id: KnownProvider): boolean => (assumed ? id !== 'clerk' : found.some((one) => one.id === id));
+  const has = (id: KnownProvider): boolean => (assumed ? id === 'neon' || id === 'vercel' : found.some((one) => one.id === id));
   const neon = has('neon');
   // A plan needs a line, and an application with Clerk needs its keys as variables.
-  const vercel = has('vercel') || has('clerk');
+  const vercel = has('vercel') || (has('clerk') && !has('netlify') && !has('cloudflare'));
+  const sections = renderSections(has, ids, { envId: vercel ? 'netlify-env' : 'env', values: valueRows(neon, variables) });
   const why = found.map(({ name, evidence }) => `${name} (${evidence[0] ?? ''})`).join(', ');
   const text = [
     '# The resources that each release needs. Check this file with `lockkeeper validate`; try it with `lockkeeper apply --sim`.',
@@ -47,11 +49,13 @@ export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 
     ...(neon ? ['  neon:', `    project: ${scalarText(ids.neonProject ?? placeholders.neon)} # project id, from Settings in the Neon console`] : []),
     ...(vercel ? ['  vercel:', `    project: ${scalarText(ids.vercelProject ?? placeholders.vercel)} # project id or name`] : []),
     ...(vercel ? [ids.vercelTeam ? `    team: ${scalarText(ids.vercelTeam)}` : "    # team: team id or slug; defaults to the token's team"] : []),
+    ...sections.blocks,
     '',
     'changes:',
     ...(neon ? databaseLine : []),
-    ...(vercel ? [...(neon ? [''] : []), ...variablesLine(neon, variables)] : []),
+    ...(vercel ? [...(neon ? [''] : []), ...vercelLine, ...valueRows(neon, variables)] : []),
     ...(vercel ? ['', ...promoteLine] : []),
+    ...sections.rows,
     ...(found.some(({ evidence }) => evidence.some((text) => /@clerk\/(clerk-)?expo/.test(text))) ? ['', ...nativeRedirectLine] : []),
     ...stackRows,
     '',
@@ -70,7 +74,28 @@ export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 
         ]
       : []),
   ];
-  return { text, todo, assumed };
+  return { text: text.replace('changes:\n\n', 'changes:\n'), todo: [...todo, ...sections.todo], assumed };
+}
+
+function renderSections(
+  has: (id: KnownProvider) => boolean,
+  ids: Detected['ids'],
+  input: SectionInput,
+): { blocks: string[]; rows: string[]; todo: Starter['todo'] } {
+  const sections = starterSections.filter(({ id }) => has(id));
+  const blocks: string[] = [];
+  const todo: Starter['todo'][number][] = [];
+  for (const section of sections) {
+    blocks.push(`  ${section.id}:`);
+    for (const { key, detected, hint } of section.settings) {
+      const value = detected && ids[detected];
+      const placeholder = `fill-in-the-${section.id}-${key}`;
+      blocks.push(`    ${key}: ${scalarText(value ?? placeholder)}`);
+      if (value === undefined) todo.push({ path: `providers.${section.id}.${key}`, placeholder, hint });
+    }
+    todo.push(...(section.todo ?? []));
+  }
+  return { blocks, rows: sections.flatMap((section) => ['', ...section.rows(input)]), todo };
 }
 
 const databaseLine = [
@@ -95,16 +120,19 @@ function branchOutput(name: string): string | undefined {
   return name === 'DATABASE_URL' ? 'connection_string' : undefined;
 }
 
-function variablesLine(neon: boolean, variables: readonly string[]): string[] {
+const vercelLine = [
+  '  # Environment variables for each preview. Secrets are referenced here and resolved when a run starts.',
+  '  - id: env',
+  '    adapter: vercel',
+  '    op: env',
+  '    environments: [preview]',
+  '    sensitive: true # Vercel never shows these values again; a list of names limits it to those',
+];
+
+function valueRows(neon: boolean, variables: readonly string[]): string[] {
   const databaseVariables = [...new Set(['DATABASE_URL', ...variables])].filter(branchOutput);
   const proposed = variables.filter((name) => !toolingVariables.test(name) && !(neon && databaseVariables.includes(name))).slice(0, maxSuggestedVariables);
   return [
-    '  # Environment variables for each preview. Secrets are referenced here and resolved when a run starts.',
-    '  - id: env',
-    '    adapter: vercel',
-    '    op: env',
-    '    environments: [preview]',
-    '    sensitive: true # Vercel never shows these values again; a list of names limits it to those',
     ...(neon ? ['    values:', ...databaseVariables.map((name) => `      ${name}: { from: db.${branchOutput(name)} }`)] : ['    # values:']),
     ...proposed.map((name) => `      # ${name}: { secret: env://${name} }`),
     ...(neon || proposed.length > 0 ? [] : ['    #   NAME: { secret: env://NAME }']),

@@ -1,11 +1,11 @@
 /**
- * Cloudflare's API for Pages projects.
+ * Cloudflare's API for Pages projects, based on its official SDK and users' reports:
  *
- * - Variables are `{type, value}` or null, under `deployment_configs.<environment>.env_vars`. From the official SDK's types.
- * - A PATCH merges by name, and null deletes. An untouched `env_vars` is null. From users' reports.
- * - A secret's value is never returned, so sending it back blanks it. From terraform-provider-cloudflare's pull request 2083.
- * - A PATCH without `wrangler_config_hash` clears it. From a user's report.
- * - 1,200 requests in five minutes. Documented. Error codes and texts are not verified.
+ * - F1 Variables are under `deployment_configs.<environment>.env_vars`. Verified.
+ * - F2 A PATCH merges by name, and null deletes. An untouched `env_vars` is null. Reported by users, not verified.
+ * - F3 A secret's value is never returned (cloudflare/terraform-provider-cloudflare#2083). Not verified.
+ * - F4 A PATCH without `wrangler_config_hash` clears it. Field verified; the effect is reported by a user and not verified.
+ * - F5 The limit is 1,200 requests in five minutes. Verified; error codes and `Retry-After` are not.
  */
 import { z } from 'zod';
 import type { SimContext } from '../state/world.ts';

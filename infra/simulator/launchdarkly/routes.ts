@@ -1,13 +1,12 @@
 /**
- * LaunchDarkly's API for individual flag targets. From the API description in its official client:
+ * LaunchDarkly's API for individual flag targets, based on the API description in its official client:
  *
- * - A semantic patch needs its media type, and applies whole or not at all.
- * - Targeting a key in two variations is an error. Removing a key that is not targeted does nothing.
- * - An environment that requires approvals returns 405.
- * - Users are in `targets` and other kinds in `contextTargets`.
- * - Rate limits reset every ten seconds, at `X-Ratelimit-Reset` in epoch ms.
- *
- * Not verified: the size of the limit, which is unpublished; the empty `user` rows in `contextTargets`; that an unknown `env` is left out.
+ * - L1 A semantic patch needs its media type, and applies whole or not at all. Verified.
+ * - L2 Targeting a key in two variations is an error. Removing a key that is not targeted does nothing. Verified.
+ * - L3 An environment that requires approvals returns 405. Environments have a `critical` field. Verified.
+ * - L4 Users are in `targets` and other kinds in `contextTargets`. Verified; the empty `user` rows in the latter are not.
+ * - L5 Rate limits reset every ten seconds, at `X-Ratelimit-Reset` in epoch ms. Verified; their size is not published.
+ * - L6 An unknown `env` is left out of the response. Not verified.
  */
 import { z } from 'zod';
 import { numeric } from '../state/ids.ts';
@@ -40,7 +39,7 @@ export const launchDarklyRoutes = rateLimited<SimContext>(
     }),
   },
   {
-    requests: 100,
+    requests: 300,
     windowMs: 10_000,
     refuse: (resetAt) => ({ ...launchDarklyError(429, 'Rate limit exceeded', 'rate_limited'), headers: { 'x-ratelimit-reset': String(resetAt) } }),
   },

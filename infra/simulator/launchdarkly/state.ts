@@ -31,5 +31,5 @@ export const newFlag = (project: string, key: string, variations: readonly NewVa
 
 export const demoLaunchDarkly = (): LaunchDarklyState => ({
   settings: { unknownProjects: 'refuse', critical: ['production'], requireApproval: [] },
-  flags: [newFlag(demoFlags.project, 'new-checkout')],
+  flags: [newFlag(demoFlags.project, 'new-checkout'), newFlag(demoFlags.project, 'lockkeeper-test')],
 });

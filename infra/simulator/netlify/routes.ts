@@ -1,13 +1,13 @@
 /**
- * Netlify's API for a site's variables and deploys, on the free plan.
+ * Netlify's API for a site's variables and deploys on the free plan, checked against its OpenAPI spec:
  *
- * - Routes, shapes, deploy filters and the build parameters `review_id` and `commit_sha`. From its OpenAPI description (`@netlify/open-api`).
- * - A secret's values are readable only in context `dev`. From the description; the form of the mask is not verified.
- * - `scopes` returns 403, and a duplicate key 422. From terraform-provider-netlify's issue 57 and users' reports.
- * - An ignored build ends in state `error`. From users' reports.
- * - 500 requests a minute, with `X-RateLimit-Reset` in epoch seconds and no `Retry-After`. From a summary of the API guide.
- *
- * Not verified: three builds a minute; that every write gives a value a new id; that a build's `title` becomes its deploy's.
+ * - T1 Variables are one unpaginated list, with a value per context. Deploys are paginated and filtered by branch. Verified.
+ * - T2 A build takes `review_id` and `commit_sha`, and goes to production without a branch. Verified.
+ * - T3 A secret's values are readable only in context `dev`. Verified; the form of the mask is not.
+ * - T4 `scopes` returns 403 (netlify/terraform-provider-netlify#57), and a duplicate key 422. Reported by users, not verified.
+ * - T5 An ignored build ends in state `error`. Reported by users, not verified.
+ * - T6 The limits are 500 requests and three builds a minute, with `X-RateLimit-Reset` in epoch seconds and no `Retry-After`. Not verified.
+ * - T7 Every write gives a value a new id. Deploys are listed newest first, with their build's `title`. Not verified.
  */
 import type { SimContext } from '../state/world.ts';
 import type { SimRequest, SimResponse } from '../wire/message.ts';
