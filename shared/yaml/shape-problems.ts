@@ -81,13 +81,12 @@ function problem(message: string, path: readonly PropertyKey[], of: 'key' | 'val
   return { code, message, at: positionOf([...base, ...steps], of) };
 }
 
-/** Picks the first union branch that accepts the value's type, preferring one that also knows all its keys. */
+/** Picks the first union branch that accepts the value's type, preferring the one that knows most of its top-level keys. */
 function intendedBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
-  const agreeing = branches.filter((issues) => !issues.some(isOtherKind));
-  const withKnownKeys = agreeing.find((issues) => !issues.some((issue) => issue.code === 'unrecognized_keys'));
-  if (withKnownKeys !== undefined) return withKnownKeys;
-  const unknownKeys = agreeing.length > 1 ? agreeing[0]?.filter((issue) => issue.code === 'unrecognized_keys') : undefined;
-  return unknownKeys !== undefined && unknownKeys.length > 0 ? unknownKeys : agreeing[0];
+  const unknownKeys = (issues: readonly Issue[]): number =>
+    issues.flatMap((issue) => (issue.code === 'unrecognized_keys' && issue.path.length === 0 ? issue.keys : [])).length;
+  const [best, ...others] = branches.filter((issues) => !issues.some(isOtherKind)).sort((a, b) => unknownKeys(a) - unknownKeys(b));
+  return best && others.length > 0 && unknownKeys(best) > 0 ? best.filter((issue) => issue.code === 'unrecognized_keys') : best;
 }
 
 /** Whether the branch expects a different type of value. */

@@ -94,6 +94,13 @@ test.each(['http://login.example/token', '//login.example/token', '/\\login.exam
   expect(() => activate(thing, block({ token_url }))).toThrow(/expected an https URL/);
 });
 
+test.each([
+  [block({ audiense: 'a' }), 'audience'],
+  [{ auth: { header: 'X-Key', value_env: 'A_KEY', prefx: 'a' } }, 'prefix'],
+])('suggests the key that a typo in `auth` meant (%#)', (api, key) => {
+  expect(() => activate(thing, api)).toThrow(`did you mean \`${key}\``);
+});
+
 test('the guide’s action is applied and undone', async ({ onTestFinished }) => {
   const cloud = await openCloud();
   onTestFinished(() => cloud.stop());
