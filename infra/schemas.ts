@@ -1,4 +1,5 @@
 /** `npm run schema`: regenerates the checked-in schemas and reference pages. */
+
 import { writeFileSync } from 'node:fs';
 import { registry } from '../shared/adapters/registry.ts';
 import { driftJsonSchema } from '../shared/drift/format/json-schema.ts';
@@ -9,6 +10,7 @@ import { dashboardPictures } from './reference/dashboard-picture.ts';
 import { errorsPage } from './reference/errors-page.ts';
 import { planFormatPage } from './reference/plan-format-page.ts';
 import { policyPage } from './reference/policy-page.ts';
+import { providersPage } from './reference/providers-page.ts';
 
 const root = new URL('../', import.meta.url);
 /** Generators by output path, relative to the repository root. */
@@ -20,6 +22,7 @@ export const generatedFiles: Readonly<Record<string, () => string>> = {
   'docs/reference/plan-format.md': () => planFormatPage(registry),
   ...Object.fromEntries(dashboardPictures.map(({ name, draw }) => [`docs/pictures/dashboard/${name}`, draw])),
   'docs/reference/policy.md': policyPage,
+  'docs/reference/providers.md': () => providersPage(registry),
   'docs/release.plan.schema.json': () => `${JSON.stringify(planJsonSchema(registry), null, 2)}\n`,
 };
 

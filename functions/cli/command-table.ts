@@ -85,6 +85,15 @@ export const commands = {
     access: 'read',
     load: async () => (await import('./commands/validate.ts')).validate,
   },
+  recipes: {
+    group: groups.main,
+    summary: 'List the provider recipes, with an example line for each',
+    details: 'Includes the recipes in lockkeeper-recipes/.',
+    arguments: [{ field: 'recipe', usage: '[name]', help: 'provider or recipe to show in detail' }],
+    examples: ['', 'stripe', 'auth0.callback_url'],
+    access: 'read',
+    load: async () => (await import('./commands/recipes.ts')).recipesCommand,
+  },
   plan: {
     group: groups.main,
     summary: 'Show the changes that apply would make',

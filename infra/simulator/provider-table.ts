@@ -1,3 +1,4 @@
+import { apiRoutes, refuseApi } from './apis/routes.ts';
 import { clerkError } from './clerk/errors.ts';
 import { clerkRoutes } from './clerk/routes.ts';
 import { cloudflareError, cloudflareRoutes } from './cloudflare/routes.ts';
@@ -9,7 +10,7 @@ import { neonError } from './neon/errors.ts';
 import { neonRoutes } from './neon/routes.ts';
 import { netlifyError } from './netlify/errors.ts';
 import { netlifyRoutes } from './netlify/routes.ts';
-import { refuseRest, restError, restRoutes } from './rest/routes.ts';
+import { restError } from './rest/routes.ts';
 import { refuseSlack, slackRefusal, slackRoutes } from './slack/routes.ts';
 import type { SimContext } from './state/world.ts';
 import { vercelError } from './vercel/errors.ts';
@@ -63,9 +64,9 @@ export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>>
   },
   rest: {
     prefix: '',
-    routes: restRoutes,
+    routes: apiRoutes,
     error: restError,
-    refuse: refuseRest,
+    refuse: refuseApi,
   },
   slack: {
     prefix: '/api',

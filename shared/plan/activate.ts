@@ -86,20 +86,24 @@ function activeLine(line: PlanLine, index: number, needs: readonly string[], pla
   const op = registry.find(line.adapter, line.op);
   if (op === undefined)
     throw new LockkeeperError({ code: 'OP_UNKNOWN', message: `line ${quoted(line.id)}: there is no op ${quoted(`${line.adapter}.${line.op}`)}` });
-  const params = op.defaults(interpolateParams(line, index, op, plan, context), context);
+  const { recipe } = line;
+  // Check the written parameters first, so that errors use the names and positions in the plan file.
+  if (recipe) interpolateParams(line, index, { params: recipe.schema }, plan, context);
+  const params = op.defaults(interpolateParams({ ...line, params: recipe?.params ?? line.params }, index, op, plan, context), context);
   const block = (plan.providers[line.adapter] ?? {}) as ProviderBlock;
   const provider = op.providerFor?.(block, params, variable) ?? block;
   const credentials = op.credentialsFor?.(provider).map((credential) => credential.variable) ?? [];
   const own = credentials.length === 0 ? {} : { credentials };
   const declared = op.stack && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
-  return { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs, secrets: secretsIn(params), ...own, ...declared };
+  const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator } };
+  return { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs, secrets: secretsIn(params), ...own, ...declared, ...origin };
 }
 
 /**
  * Interpolates `${ctx.…}` and converts strings that reference outputs to `TextForm`. Interpolated values are then validated against the op's
  * schema. Strings that still need an output are validated as templates.
  */
-function interpolateParams(line: PlanLine, index: number, op: Op, plan: Plan, context: ReleaseContext): Params {
+function interpolateParams(line: PlanLine, index: number, op: Pick<Op, 'params'>, plan: Plan, context: ReleaseContext): Params {
   const problems: Problem[] = [];
   const opening = `line ${quoted(line.id)}: `;
   const filled = new Map<string, string | TextForm>();

@@ -243,7 +243,7 @@ const opsAndBlocks: readonly BadPlan[] = [
     'ADAPTER_UNKNOWN',
     7,
     14,
-    'not available in this version yet',
+    'not supported in this version',
   ],
   [
     'names an adapter of a later version',
@@ -251,7 +251,7 @@ const opsAndBlocks: readonly BadPlan[] = [
     'ADAPTER_UNKNOWN',
     7,
     14,
-    'not available in this version yet',
+    'not supported in this version',
   ],
   [
     'names an op that does not exist',
@@ -300,7 +300,7 @@ const opsAndBlocks: readonly BadPlan[] = [
   ['misses a block', 'version: 1\nchanges:\n  - id: db\n    adapter: neon\n    op: branch\n', 'PLAN_INVALID', 4, 14, '`project` is missing'],
   ['misspells a key of a block', 'version: 1\nproviders:\n  vercel: { project: p, tea: x }\nchanges: []\n', 'PLAN_INVALID', 3, 25, 'did you mean `team`?'],
   ['has a block of no adapter', 'version: 1\nproviders:\n  vercle: { project: p }\nchanges: []\n', 'ADAPTER_UNKNOWN', 3, 3, 'did you mean `vercel`?'],
-  ['writes a secret into a block', 'version: 1\nproviders:\n  netlify:\n    auth_token: abc\nchanges: []\n', 'SECRET_LITERAL', 4, 17, 'name the variable'],
+  ['writes a secret into a block', 'version: 1\nproviders:\n  algolia:\n    auth_token: abc\nchanges: []\n', 'SECRET_LITERAL', 4, 17, 'name the variable'],
   [
     'writes secrets into a list of a block',
     'version: 1\nproviders:\n  supabase: { a: { api_key: [abc] } }\nchanges: []\n',
@@ -325,11 +325,11 @@ const opsAndBlocks: readonly BadPlan[] = [
     48,
     '`target` must be `preview`, `production` or `development`',
   ],
-  ['escapes in a block', 'version: 1\nproviders:\n  netlify: { site: "a$${b" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'is not supported in a provider block'],
-  ['fills in a block', 'version: 1\nproviders:\n  netlify: { site: "${ctx.env}" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'not supported in a provider block'],
+  ['escapes in a block', 'version: 1\nproviders:\n  algolia: { site: "a$${b" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'is not supported in a provider block'],
+  ['fills in a block', 'version: 1\nproviders:\n  algolia: { site: "${ctx.env}" }\nchanges: []\n', 'CTX_NULL', 3, 20, 'not supported in a provider block'],
   [
     'refers out of a block',
-    'version: 1\nproviders:\n  netlify: { site: { from: db.host } }\nchanges: []\n',
+    'version: 1\nproviders:\n  algolia: { site: { from: db.host } }\nchanges: []\n',
     'PLAN_INVALID',
     3,
     28,

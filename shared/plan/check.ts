@@ -8,6 +8,8 @@ import type { PositionOf } from '../yaml/path.ts';
 import { type AddProblem, collectProblems } from '../yaml/problem-collector.ts';
 import { shapeProblems } from './form-rules.ts';
 import { formatCycle, orderLines } from './order.ts';
+import { usesRecipe } from './plan-lines.ts';
+import { builtinRecipes } from './recipes/builtin/index.ts';
 import { needsOf, referencesIn } from './references.ts';
 import { isReservedAdapter, isReservedOp } from './reserved-ops.ts';
 import { lineKeys } from './schema.ts';
@@ -27,33 +29,38 @@ export function checkPlan(plan: Plan, registry: OpRegistry): readonly Problem[] 
 }
 
 function opOf(line: PlanLine, index: number, plan: Plan, registry: OpRegistry, add: AddProblem): Op | undefined {
+  // `expandRecipes` has reported why the line has no recipe.
+  if (usesRecipe(line) && !line.recipe) return undefined;
   const op = registry.find(line.adapter, line.op);
   if (op !== undefined) return op;
   const isAdapter = registry.adapters().includes(line.adapter);
   const [code, what] = isAdapter ? (['OP_UNKNOWN', unknownOp] as const) : (['ADAPTER_UNKNOWN', unknownAdapter] as const);
   const at = plan.positionOf(['changes', index, isAdapter ? 'op' : 'adapter']);
-  add(() => ({ code, message: `line ${quoted(line.id)}: ${what(registry, line.adapter, line.op)}`, at }));
+  add(() => ({ code, message: `line ${quoted(line.id)}: ${recipeAdvice(line) ?? what(registry, line.adapter, line.op)}`, at }));
   return undefined;
 }
+
+const recipeAdvice = ({ adapter, op }: PlanLine): string | undefined =>
+  Object.hasOwn(builtinRecipes.get(adapter)?.ops ?? {}, op) ? `this is a recipe: replace \`adapter\` and \`op\` with \`recipe: ${adapter}.${op}\`` : undefined;
 
 function unknownOp(registry: OpRegistry, adapter: string, op: string): string {
   const known = registry.ops(adapter);
   const name = quoted(`${adapter}.${op}`);
-  const what = isReservedOp(adapter, op) ? `${name} is not available in this version yet` : `there is no op ${name}${didYouMean(op, known)}`;
+  const what = isReservedOp(adapter, op) ? `${name} is not supported in this version` : `there is no op ${name}${didYouMean(op, known)}`;
   return `${what}: use ${listed(known, 'or')}`;
 }
 
 function unknownAdapter(registry: OpRegistry, adapter: string): string {
   const known = registry.adapters();
   const what = isReservedAdapter(adapter)
-    ? `the adapter ${quoted(adapter)} is not available in this version yet`
+    ? `the adapter ${quoted(adapter)} is not supported in this version`
     : `there is no adapter ${quoted(adapter)}${didYouMean(adapter, known)}`;
   return `${what}: use ${listed(known, 'or')}`;
 }
 
 function validateParams(line: PlanLine, index: number, op: Op, plan: Plan, add: AddProblem): void {
   const { positionOf } = plan;
-  const input = { code: 'PARAM_INVALID', schema: op.params, value: line.params, path: ['changes', index], positionOf } as const;
+  const input = { code: 'PARAM_INVALID', schema: op.params, value: line.recipe?.params ?? line.params, path: ['changes', index], positionOf } as const;
   for (const problem of shapeProblems({ ...input, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys })) add(() => problem);
 }
 
@@ -92,7 +99,7 @@ function blockPositions(adapter: string, plan: Plan): PositionOf {
 
 function validateOutputs(plan: Plan, ops: readonly (Op | undefined)[], add: AddProblem): void {
   const opOfLine = new Map(plan.lines.map((line, index) => [line.id, ops[index]]));
-  const paramsOfLine = new Map(plan.lines.map((line) => [line.id, line.params]));
+  const paramsOfLine = new Map(plan.lines.map((line) => [line.id, line.recipe?.params ?? line.params]));
   for (const [index, line] of plan.lines.entries()) {
     for (const { line: needed, output, path } of referencesIn(line.params)) {
       const op = opOfLine.get(needed);

@@ -1,4 +1,5 @@
 /** Recognizes and validates the value forms `{ from }`, `{ secret }` and `{ keep: true }`. */
+
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
 import { describeType, quoted } from '../errors/quoted.ts';
@@ -9,6 +10,7 @@ import type { SchemaCheck } from '../yaml/shape-problems.ts';
 import { shapeProblems as problemsOfShape } from '../yaml/shape-problems.ts';
 import type { ValueLocation, Violation } from './placeholder-rules.ts';
 import { validatePlaceholders } from './placeholder-rules.ts';
+import { unsupportedScheme } from './unsupported.ts';
 import { referencePattern, variablePattern } from './value-forms.ts';
 
 type FormName = 'from' | 'secret' | 'keep';
@@ -60,7 +62,7 @@ function validateContent(name: FormName, content: unknown, path: PlanPath, viola
     const placeholders = validatePlaceholders(content, path, { outputs: 'in the address of a secret' });
     if (placeholders.length > 0) return placeholders;
     const address = content.replaceAll(new RegExp(variablePattern, 'g'), 'x');
-    return parseReference(address) === undefined ? violation('PLAN_INVALID', describeInvalidReference(address)) : [];
+    return parseReference(address) === undefined ? violation('PLAN_INVALID', unsupportedScheme(address) ?? describeInvalidReference(address)) : [];
   }
   const placeholders = validatePlaceholders(content, path, { outputs: 'in a reference', variables: 'in a reference' });
   if (placeholders.length > 0 || referencePattern.test(content)) return placeholders;

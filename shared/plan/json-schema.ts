@@ -16,6 +16,8 @@ export function planJsonSchema(registry?: OpRegistry): Json {
   return registry === undefined ? named : withOps(named, registry);
 }
 
+const hasRecipe = { required: ['recipe'] };
+
 function withOps(schema: Json, registry: OpRegistry): Json {
   const definitions = { ...(schema['$defs'] as Json) };
   const line = definitions['line'] as Json;
@@ -25,12 +27,19 @@ function withOps(schema: Json, registry: OpRegistry): Json {
   for (const op of allOps(registry)) {
     const name = `${op.adapter}.${op.name}`;
     definitions[name] = opLine(op, lineProperties, definitions);
-    const is = { properties: { adapter: { const: op.adapter }, op: { const: op.name } }, required: ['adapter', 'op'] };
+    const is = {
+      properties: { adapter: { const: op.adapter }, op: { const: op.name } },
+      required: ['adapter', 'op'],
+      ...(op.adapter === 'http' && { not: hasRecipe }),
+    };
     // biome-ignore lint/suspicious/noThenProperty: `then` is a keyword of JSON Schema; the object is data and never awaited.
     rules.push({ if: is, then: { $ref: `#/$defs/${name}` } });
     blocks[op.adapter] ??= definitionOf(op.provider, definitions);
   }
-  definitions['line'] = { ...line, allOf: rules };
+  definitions['line'] = { ...line, required: ['id'], anyOf: [{ required: ['adapter', 'op'] }, hasRecipe], allOf: rules };
+  // A recipe may supply `base_url`, and only the parser can look it up.
+  const api = (blocks['http'] as Json | undefined)?.['additionalProperties'] as Json | undefined;
+  if (api) Object.assign(api, { required: [], properties: { ...(api['properties'] as Json), recipe: { type: 'string' } } });
   const properties = { ...(schema['properties'] as Json) };
   properties['providers'] = { ...(properties['providers'] as Json), properties: blocks };
   return { ...schema, properties, $defs: definitions };

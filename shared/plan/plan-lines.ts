@@ -22,10 +22,19 @@ const anyIdSchema = schema.extend({ id: z.string().min(1) });
 /** Returns the well-formed entries of `changes`, including those with an invalid id. Reports errors through `add`. */
 export function parseLines(changes: readonly unknown[], tree: YamlTree, add: AddProblem): readonly IndexedLine[] {
   return changes.flatMap((entry, index) => {
-    const line = parseLine(entry, index, tree, add);
+    const line = parseLine(withImpliedKeys(entry), index, tree, add);
     return line === undefined ? [] : [{ line, index }];
   });
 }
+
+/** The `op` of a recipe line that omits it, until its recipe is known. */
+export const impliedOp = '(recipe)';
+
+export const usesRecipe = ({ adapter, params }: PlanLine): boolean => adapter === 'http' && 'recipe' in params;
+
+/** A recipe line may omit `adapter` and `op`. */
+const withImpliedKeys = (entry: unknown): unknown =>
+  isPlainMap(entry) && 'recipe' in entry && (entry['adapter'] ?? 'http') === 'http' ? { adapter: 'http', op: impliedOp, ...entry } : entry;
 
 function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add: AddProblem): PlanLine | undefined {
   const path: PlanPath = ['changes', index];

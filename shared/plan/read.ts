@@ -1,18 +1,25 @@
 import type { OpRegistry } from '../model/op/op.ts';
 import { byPosition, collectProblems } from '../yaml/problem-collector.ts';
 import { valueAt } from '../yaml/shape-problems.ts';
+import { MAX_PROBLEMS } from '../yaml/tree.ts';
 import type { ChooseReading } from '../yaml/unquoted.ts';
 import { readingBySchema } from '../yaml/unquoted.ts';
 import { checkPlan } from './check.ts';
+import { expandRecipes } from './expand-recipes.ts';
 import type { PlanParseResult } from './parse.ts';
 import { draftPlan } from './parse.ts';
+import { findRecipeOp, type RecipeCatalog, type RecipeFiles, recipeCatalog } from './recipe-catalog.ts';
+import { recipeLineSchema } from './recipe-params.ts';
+import { unsupportedInPlan } from './unsupported.ts';
 import { passwordWarnings, secretAddressWarnings } from './url-warnings.ts';
 
 /** Parses a plan file and validates it against the ops, so that the user sees all errors at once. */
-export function readPlan(bytes: Uint8Array | string, file: string, registry: OpRegistry): PlanParseResult {
-  const { draft, problems, warnings } = draftPlan(bytes, file, scalarReading(registry));
-  if (draft === undefined) return { problems, warnings };
-  const { add, all } = collectProblems(problems);
+export function readPlan(bytes: Uint8Array | string, file: string, registry: OpRegistry, recipes: RecipeFiles = () => undefined): PlanParseResult {
+  const catalog = recipeCatalog(recipes, registry);
+  const { draft: written, problems, warnings } = draftPlan(bytes, file, scalarReading(registry, catalog));
+  if (written === undefined) return { problems, warnings };
+  const { add, all } = collectProblems([...problems, ...unsupportedInPlan(written)].slice(0, MAX_PROBLEMS));
+  const draft = expandRecipes(written, catalog, add);
   for (const problem of checkPlan(draft, registry)) add(() => problem);
   const everything = all();
   return everything.length === 0
@@ -21,7 +28,7 @@ export function readPlan(bytes: Uint8Array | string, file: string, registry: OpR
 }
 
 /** Reads the unquoted numbers and booleans of a plan as text wherever the op takes text. */
-function scalarReading(registry: OpRegistry): ChooseReading {
+function scalarReading(registry: OpRegistry, catalog: RecipeCatalog): ChooseReading {
   return (scalar, [section, entry = '', ...path], root) => {
     if (section === 'providers') {
       const op = registry.find(String(entry), registry.ops(String(entry))[0] ?? '');
@@ -30,6 +37,9 @@ function scalarReading(registry: OpRegistry): ChooseReading {
     if (section !== 'changes') return 'parsed';
     const line = valueAt(root, [section, entry]);
     const [adapter, name] = [valueAt(line, ['adapter']), valueAt(line, ['op'])];
+    const recipe = (adapter ?? 'http') === 'http' ? valueAt(line, ['recipe']) : undefined;
+    const found = typeof recipe === 'string' ? findRecipeOp(catalog, recipe) : undefined;
+    if (found) return found.op.params?.[path.join('.')]?.type === 'string' ? 'text' : readingBySchema(recipeLineSchema(found.op), path, scalar);
     const op = typeof adapter === 'string' && typeof name === 'string' ? registry.find(adapter, name) : undefined;
     if (!op) return 'parsed';
     const reading = readingBySchema(op.params, path, scalar);

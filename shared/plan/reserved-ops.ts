@@ -1,6 +1,7 @@
 /** Adapters and ops that the plan format defines but this version does not implement. They are reported as unavailable rather than misspelled. */
 export const reservedOps: Readonly<Record<string, readonly string[]>> = {
   algolia: ['index'],
+  cloud_run: ['revision'],
   digitalocean: ['app'],
   xata: ['branch'],
   planetscale: ['branch', 'password'],

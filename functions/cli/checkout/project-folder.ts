@@ -53,3 +53,6 @@ function foldersUpToRoot(folder: string): string[] {
   }
   return folders;
 }
+
+/** Outside a repository, returns the folder itself. */
+export const repositoryRoot = (folder: string): string => foldersUpToRoot(folder).at(-1) ?? folder;

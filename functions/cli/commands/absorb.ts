@@ -6,11 +6,13 @@ import type { LineReport } from '../../../shared/model/run/report.ts';
 import { type AbsorbedValue, type AbsorbSelection, cannotAbsorb, selectAbsorbable } from '../../../shared/plan/absorb/absorbable.ts';
 import { absorbIntoPlanFile } from '../../../shared/plan/absorb/edit-plan-file.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
+import type { RecipeFiles } from '../../../shared/plan/recipe-catalog.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { assertLineExists } from '../../../shared/store/overrides/line-command.ts';
 import { pushAbsorbBranch } from '../checkout/absorb-branch.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
+import { mergedRecipes } from '../checkout/recipe-files.ts';
 import type { Input, Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { type HintFlags, withFlags } from '../output/next-command.ts';
@@ -25,7 +27,7 @@ import { runCommand } from './run.ts';
 export async function absorbCommand(input: Input<'line'>, context: CommandContext): Promise<CommandResult> {
   const { line, plan } = input;
   const planned = await runCommand('plan')(input, context);
-  const { body, absorbed, left } = absorbInto(readPlanBytes(context.cwd, plan), plan, line, planned);
+  const { body, absorbed, left } = absorbInto(readPlanBytes(context.cwd, plan), plan, line, planned, mergedRecipes(context.cwd));
   if (input.stack === undefined) {
     writeFileSync(resolve(context.cwd, plan), body);
     return absorbResult(input, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
@@ -45,6 +47,7 @@ export function absorbInto(
   path: string,
   line: string,
   { document }: Pick<CommandResult, 'document'>,
+  recipes?: RecipeFiles,
 ): AbsorbSelection & { readonly body: Buffer } {
   const lines = (document['lines'] ?? []) as readonly LineReport[];
   assertLineExists(
@@ -60,13 +63,13 @@ export function absorbInto(
     );
   const { absorbed, left } = selectAbsorbable(line, found, (document['drift'] ?? []) as readonly DriftItem[]);
   const body = absorbIntoPlanFile(before, line, absorbed);
-  assertValidPlan(line, body, path);
+  assertValidPlan(line, body, path, recipes);
   return { body, absorbed, left };
 }
 
 /** A live value may be invalid in a plan file, for example if it looks like a secret. */
-function assertValidPlan(line: string, bytes: Buffer, path: string): void {
-  const [problem] = readPlan(bytes, path, registry).problems;
+function assertValidPlan(line: string, bytes: Buffer, path: string, recipes: RecipeFiles | undefined): void {
+  const [problem] = readPlan(bytes, path, registry, recipes).problems;
   if (problem)
     throw cannotAbsorb(
       line,

@@ -10,6 +10,7 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { type PlanFile, readPlanBytes, readPlanFile } from '../checkout/plan-file.ts';
+import { mergedRecipes } from '../checkout/recipe-files.ts';
 import { type Adoption, buildAdoptionLines, findUnmanaged, selectResources, type UnmanagedResource } from '../init/adoptable.ts';
 import { type Detected, detect } from '../init/detect.ts';
 import { addIgnore, missingIgnore } from '../init/git-ignore.ts';
@@ -122,7 +123,7 @@ async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<C
     taken.map(({ line }) => line),
     adoptedComment,
   );
-  assertLinesAdded(file, bytes, taken);
+  assertLinesAdded(cwd, file, bytes, taken);
   if (!input.dryRun) replace(cwd, file, bytes);
   return adoptionResult(input, taken, warnings, added);
 }
@@ -157,8 +158,8 @@ const unreadLineWarnings = ({ id, status, problem }: LineReport): Problem[] =>
   status === 'error' && problem ? [{ ...problem, message: `Could not check line ${id} for unmanaged resources: ${problem.message}` }] : [];
 
 /** Checks that the edited file parses to the original lines followed by the new ones. */
-function assertLinesAdded({ path, plan }: PlanFile, bytes: Buffer, taken: readonly Adoption[]): void {
-  const { plan: after, problems } = readPlan(bytes, path, registry);
+function assertLinesAdded(cwd: string, { path, plan }: PlanFile, bytes: Buffer, taken: readonly Adoption[]): void {
+  const { plan: after, problems } = readPlan(bytes, path, registry, mergedRecipes(cwd));
   const wanted = [...plan.lines.map(({ id }) => id), ...taken.map(({ line }) => line.id)];
   const same = JSON.stringify(after?.lines.map(({ id }) => id)) === JSON.stringify(wanted);
   if (same && problems.length === 0) return;

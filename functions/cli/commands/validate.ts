@@ -10,6 +10,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
+import { proposedRecipes, readRecipeFolder } from '../checkout/recipe-files.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -21,14 +22,17 @@ interface EnvironmentSummary {
 }
 
 /**
- * Validates the plan file for `--env`, or for every declared environment. Also validates lockkeeper.yaml, because an invalid policy blocks all
- * runs once merged. Reads only those two files.
+ * Validates the plan file for `--env`, or for every declared environment. Also validates lockkeeper.yaml and the repository's recipes, because
+ * errors in them block runs once merged.
  */
 export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): CommandResult {
-  const read = readPlan(readPlanBytes(cwd, input.plan), input.plan, registry);
-  const { environments, problems: planErrors } = read.plan ? validateEnvironments(read.plan, input) : { environments: [], problems: read.problems };
+  const read = readPlan(readPlanBytes(cwd, input.plan), input.plan, registry, proposedRecipes(cwd));
+  const recipes = readRecipeFolder(cwd);
+  const inPlan = read.problems.filter(({ at }) => !recipes.some(({ path }) => path === at?.file));
+  const { environments, problems: planErrors } = read.plan ? validateEnvironments(read.plan, input) : { environments: [], problems: inPlan };
   const policy = readPolicyFile(cwd);
-  const problems = [...planErrors, ...(policy?.problems ?? [])];
+  const others = [...(policy ? [{ path: policyPath, problems: policy.problems }] : []), ...recipes];
+  const problems = [...planErrors, ...others.flatMap((file) => file.problems)];
   const warnings = [
     ...read.warnings,
     ...(policy?.warnings ?? []),
@@ -42,11 +46,14 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
     text: (screen) => {
       const findings = findingsText([...problems, ...warnings], screen);
       if (problem) {
-        const places = [errorCount(planErrors, input.plan), errorCount(policy?.problems ?? [], policyPath)].filter((place) => place !== undefined);
+        const places = [errorCount(planErrors, input.plan), ...others.map((file) => errorCount(file.problems, file.path))].filter(
+          (place) => place !== undefined,
+        );
         return `${findings}${places.join(', ')}.\n`;
       }
       const where = environments.map(({ name, lines }) => `${plain(name)} (${count(lines, 'line')})`).join(', ');
-      return `${findings}${screen.paint('done', '=')} ${plain(input.plan)} is valid: ${where}.\n${policy ? `${screen.paint('done', '=')} ${policyPath} is valid.\n` : ''}`;
+      const valid = [`${plain(input.plan)} is valid: ${where}`, ...others.map(({ path }) => `${path} is valid`)];
+      return findings + valid.map((text) => `${screen.paint('done', '=')} ${text}.\n`).join('');
     },
   };
 }

@@ -19,6 +19,8 @@ export interface Invocation {
   readonly digest?: string;
   /** The second argument: the later digest for `diff`, or the line for `tool-output` and `unsaved-state`. */
   readonly other?: string;
+  /** For `recipes`: a provider, or `<provider>.<op>`. */
+  readonly recipe?: string;
   readonly line?: string;
   readonly until?: string;
   readonly reason?: string;

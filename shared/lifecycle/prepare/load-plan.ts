@@ -4,7 +4,6 @@ import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
 import { activateLines } from '../../plan/activate.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
-import { readPlan } from '../../plan/read.ts';
 import { hostNameWarnings } from '../../plan/url-warnings.ts';
 import { authorizeLines } from '../../policy/authorize-lines.ts';
 import { unknownLineWarnings } from '../../policy/drift-rules.ts';
@@ -13,11 +12,14 @@ import { contextOf, isStack, maskProblem } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { fetchPolicyText, parsePolicyText } from '../../store/repositories/load-policy.ts';
 import { closeEarly } from '../finish/close-early.ts';
+import { readPlanWithRecipes, recipesDigest } from './load-recipes.ts';
 import { policyChangeWarnings } from './policy-changed.ts';
 import { credentialVariables } from './store-secrets.ts';
 
 export interface LoadedPlan {
   readonly hash: string;
+  /** Digest of what recipes contribute to the lines. */
+  readonly recipes?: string | undefined;
   readonly rollback?: 'restore' | undefined;
   readonly lines: readonly ActiveLine[];
   readonly warnings: readonly Problem[];
@@ -34,7 +36,7 @@ export type PlanLocation = Pick<Run, 'repository' | 'plan' | 'environment' | 'sc
  * @throws LockkeeperError with the first error; `details.problems` lists all.
  */
 export async function loadPlan(ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing'>, run: PlanLocation): Promise<LoadedPlan> {
-  const { bytes, hash, rollback, lines, warnings } = await readPlanLines(ports, run);
+  const { bytes, hash, recipes, rollback, lines, warnings } = await readPlanLines(ports, run);
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
   const denied = authorizeLines(
@@ -51,20 +53,21 @@ export async function loadPlan(ports: Pick<Ports, 'objects' | 'codeHost' | 'vari
     lines.map(({ id }) => id),
   );
   const source = { plan: Buffer.from(bytes).toString('utf8'), ...(text === undefined ? {} : { policy: text }) };
-  return { hash, rollback, lines, warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings], policy, source };
+  return { hash, recipes, rollback, lines, warnings: [...warnings, ...(await policyChangeWarnings(ports, run)), ...policyWarnings], policy, source };
 }
 
 /** Like {@link loadPlan}, without the policy checks. */
 export async function readPlanLines(
   ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry'>,
   run: PlanLocation,
-): Promise<Pick<LoadedPlan, 'hash' | 'rollback' | 'lines' | 'warnings'> & { bytes: Uint8Array | string }> {
+): Promise<Pick<LoadedPlan, 'hash' | 'recipes' | 'rollback' | 'lines' | 'warnings'> & { bytes: Uint8Array | string }> {
   const bytes = await planBytes(ports, run);
-  const { plan, problems, warnings } = readPlan(bytes, run.plan.path, ports.registry);
+  const { plan, problems, warnings } = await readPlanWithRecipes(ports, run.repository, bytes, run.plan.path);
   if (!plan) throw combineProblems(problems);
   const lines = activateLines(plan, contextOf(run), ports.registry, ports.variable);
   refuseLargeLines(lines);
-  return { bytes, hash: plan.hash, rollback: plan.rollback, lines, warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))] };
+  const recipes = recipesDigest(lines, plan.recipeApis ?? []);
+  return { bytes, hash: plan.hash, recipes, rollback: plan.rollback, lines, warnings: [...warnings, ...hostNameWarnings(plan, contextOf(run))] };
 }
 
 /** Leaves room for the result in the line's table item. */

@@ -89,7 +89,7 @@ export async function prepareLines(
     ...flags,
     ...sources,
     warnings: [...settings.warnings, ...shortSecretWarnings(ports)],
-    plan: { ...run.plan, hash: loaded.hash },
+    plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
   const phase = tenure ? 'applying' : 'planning';
   const ledgers = tenure ? { alsoPut: ledgerLineWriter(ports, run, tenure, ledger, loaded.policy) } : {};
@@ -156,9 +156,9 @@ function ledgerLineWriter(
 }
 
 function specOf(ports: Pick<Ports, 'registry'>, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
-  const { id, adapter, op, params, provider, needs } = line;
+  const { id, adapter, op, params, provider, needs, recipe } = line;
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
-  const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [] };
+  const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [], ...(recipe && { recipe }) };
   return { ...spec, ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
 }
 

@@ -15,8 +15,8 @@ export interface PlanDocument {
   readonly repository: string;
   /** Absent for an apply. Part of the digest, so approving an apply can never approve a removal. */
   readonly kind?: 'destroy' | 'prune';
-  /** `hash` is empty for removals, which do not use the plan file. */
-  readonly plan: { readonly name: string; readonly path: string; readonly hash: string };
+  /** `hash` is empty for removals, which do not use the plan file. `recipes` hashes what the lines' recipes expand to. */
+  readonly plan: { readonly name: string; readonly path: string; readonly hash: string; readonly recipes?: string };
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;

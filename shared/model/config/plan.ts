@@ -1,5 +1,6 @@
 /** Types for a parsed `release.plan.yaml`, before references and secrets are resolved. */
 
+import type { z } from 'zod';
 import type { Position } from '../../errors/error.ts';
 import { isPlainMap } from '../../errors/quoted.ts';
 import type { Path, PositionOf } from '../../yaml/path.ts';
@@ -45,6 +46,14 @@ export type ProviderBlock = { readonly [key: string]: BlockValue };
 /** A path into the file, such as `['changes', 3, 'values', 'DATABASE_URL']`. */
 export type PlanPath = Path;
 
+/** The recipe that a line uses. */
+export interface RecipeRef {
+  /** `<provider>.<op>`. */
+  readonly name: string;
+  /** Hash of the parts of the recipe that locate the resource. */
+  readonly locator: string;
+}
+
 /** One entry of `changes`. */
 export interface PlanLine {
   readonly id: string;
@@ -54,6 +63,8 @@ export interface PlanLine {
   readonly environments?: readonly string[];
   readonly dependsOn: readonly string[];
   readonly params: Params;
+  /** For a recipe line: the schema of its written parameters, and the op parameters that they expand to. */
+  readonly recipe?: RecipeRef & { readonly schema: z.ZodType; readonly params: Params };
   readonly at: Position;
 }
 
@@ -65,6 +76,8 @@ export interface Plan {
   readonly environments: readonly string[];
   /** Adapter → provider block. */
   readonly providers: Readonly<Record<string, Params>>;
+  /** The APIs in `providers.http` that have defaults from a recipe. */
+  readonly recipeApis?: readonly string[];
   readonly lines: readonly PlanLine[];
   /** SHA-256 of the file's bytes, hex. */
   readonly hash: string;
@@ -98,4 +111,5 @@ export interface ActiveLine {
   readonly secrets: readonly string[];
   /** Names of the credential variables that the provider block refers to. */
   readonly credentials?: readonly string[];
+  readonly recipe?: RecipeRef;
 }

@@ -1,5 +1,5 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
-import type { ProviderBlock } from '../config/plan.ts';
+import type { ProviderBlock, RecipeRef } from '../config/plan.ts';
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
 import type { StackRoot, StateVersion, Tool } from '../iac/tool-work.ts';
 import type { StoredRequest } from '../op/kinds.ts';
@@ -14,6 +14,8 @@ export interface Entry {
   readonly adapter: string;
   readonly op: string;
   readonly opVersion: number;
+  /** The recipe that produced `key`, to detect an edit that would change it. */
+  readonly recipe?: RecipeRef;
   /** The provider block from the plan file, used to call the provider. */
   readonly provider: ProviderBlock;
   /** The block resolved to the provider's ids, for identity. */

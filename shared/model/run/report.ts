@@ -93,7 +93,7 @@ export interface PlanStale {
   readonly round: number;
   /** `guard` (the approval check), or the id of the line that detected the change. */
   readonly step: string;
-  readonly cause: 'state' | 'drift';
+  readonly cause: 'state' | 'drift' | 'recipe';
   /** The stop was expected: the line is a stack that could not be planned before its dependencies were applied. */
   readonly waited?: true;
   readonly approved: string;

@@ -4,7 +4,7 @@ import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
 import type { Effect } from '../approval/effect.ts';
 import type { AcceptedDrift } from '../approval/plan-document.ts';
-import type { Params, ProviderBlock, Scalar } from '../config/plan.ts';
+import type { Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../iac/tool-work.ts';
 import type { DriftItem } from '../ledger/drift.ts';
@@ -22,6 +22,7 @@ export interface LineSpec {
   readonly adapter: string;
   readonly op: string;
   readonly params: Params;
+  readonly recipe?: RecipeRef;
   readonly provider: ProviderBlock;
   /** The provider block resolved to ids. If absent, the worker resolves it. */
   readonly account?: Readonly<Record<string, string>>;

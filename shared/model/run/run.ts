@@ -72,7 +72,7 @@ export interface Run {
   readonly kind?: RunKind;
   readonly repository: Repository;
   /** `object` is the bucket key of an uncommitted plan file. */
-  readonly plan: { readonly name: string; readonly path: string; readonly object?: string; readonly hash?: string };
+  readonly plan: { readonly name: string; readonly path: string; readonly object?: string; readonly hash?: string; readonly recipes?: string };
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;

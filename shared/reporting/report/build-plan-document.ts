@@ -29,11 +29,12 @@ export function buildPlanDocument(
   lines: readonly RunLine[],
   redeploys: (spec: LineSpec) => string | undefined,
 ): PlanDocument {
+  const recipes = !isRemoval(run.kind) && run.plan.recipes !== undefined && { recipes: run.plan.recipes };
   return {
     format: planFormat,
     repository: run.repository.id,
     ...(isRemoval(run.kind) ? { kind: run.kind as 'destroy' | 'prune' } : {}),
-    plan: { name: run.plan.name, path: run.plan.path, hash: isRemoval(run.kind) ? '' : (run.plan.hash ?? '') },
+    plan: { name: run.plan.name, path: run.plan.path, hash: isRemoval(run.kind) ? '' : (run.plan.hash ?? ''), ...recipes },
     environment: run.environment,
     scope: run.scope,
     commit: run.commit,

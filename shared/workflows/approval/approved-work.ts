@@ -25,6 +25,8 @@ export interface ApprovedWork {
   readonly protects: readonly string[];
   /** Hash of the plan file, which must match the approved plan. Removals have none. */
   readonly hash?: string;
+  /** Digest of the recipes as they are now on the default branch. */
+  readonly recipes?: string | undefined;
   /** Plans every line again for a recheck. */
   plan(run: Run, protects: readonly string[]): Promise<void>;
   /** Supersedes older runs and updates the tombstone before the first write. */
@@ -45,6 +47,7 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
     policy: loaded.policy,
     protects: protectedEnvironments(ports, run, loaded),
     hash: loaded.hash,
+    recipes: loaded.recipes,
     plan: (again, protects) => planForApproval(ports, again, loaded, protects, requestedPlan && effectsByLine(requestedPlan.effects)),
     async takeScope({ tenure, head, decided }) {
       // A manual run with no changes supersedes nothing. An event-driven run always defines the scope's desired state.

@@ -39,6 +39,10 @@ export async function checkApproval(ports: Ports, run: Run): Promise<void> {
   if (!consumed) return;
   const plan = await findPlanDocument(ports.objects, consumed.digest, approvedWork.hash);
   if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
+  if (approvedWork.recipes !== undefined && plan.document.plan.recipes !== approvedWork.recipes) {
+    await recordStale(ports, run, 'guard', 'recipe');
+    return replan(ports, run);
+  }
   // mutation-point: approval.state-digest
   if (!isLedgerUnchanged(plan.document.state, await readLedger(ports.table, runScope(run)), run.id)) {
     // mutation-point: approval.record-stale

@@ -99,6 +99,12 @@ export const code = {
     control.edit('github.push', { branch: 'main', files: { 'lockkeeper.yaml': text === 'none' ? null : text } });
     return step.unheard ? {} : quietly(fixture);
   }),
+  /** Replaces recipe files on the default branch, by provider and without a webhook. Null deletes one. */
+  recipes: move(z.record(z.string(), z.unknown()), async (fixture, recipes) => {
+    const files = Object.entries(recipes).map(([provider, recipe]) => [`lockkeeper-recipes/${provider}.yaml`, recipe && JSON.stringify(recipe)]);
+    fixture.house.sim.control.edit('github.push', { branch: 'main', files: Object.fromEntries(files) });
+    return {};
+  }),
   /** Comments on the current or most recently merged pull request. `$digest` is the newest approval request's short digest. */
   comment: move(z.string(), async (fixture, body, step) => {
     const pending = fixture.house.runs().findLast((run) => run.question !== undefined);

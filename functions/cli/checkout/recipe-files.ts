@@ -1,0 +1,63 @@
+import { spawnSync } from 'node:child_process';
+import { lstatSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { registry } from '../../../shared/adapters/registry.ts';
+import type { Problem } from '../../../shared/errors/error.ts';
+import { type RecipeRead, readRecipe } from '../../../shared/plan/read-recipe.ts';
+import type { RecipeFiles } from '../../../shared/plan/recipe-catalog.ts';
+import { namePattern, recipeFolder, recipePath } from '../../../shared/plan/recipes/schema.ts';
+import { withoutCredentials } from '../../../shared/redact/credentials.ts';
+import { repositoryRoot } from './project-folder.ts';
+
+/** For `validate`: the recipes as they will be once the working tree is merged. */
+export const proposedRecipes =
+  (folder: string): RecipeFiles =>
+  (provider) =>
+    inWorkingTree(folder, provider) ?? onDefaultBranch(folder, provider);
+
+/** For the check before a run. The run reads the default branch itself, so the working tree only stands in where that is not fetched yet. */
+export const mergedRecipes =
+  (folder: string): RecipeFiles =>
+  (provider) =>
+    onDefaultBranch(folder, provider) ?? inWorkingTree(folder, provider);
+
+function inWorkingTree(folder: string, provider: string): Buffer | undefined {
+  const path = join(repositoryRoot(folder), recipePath(provider));
+  try {
+    return lstatSync(path).isFile() ? readFileSync(path) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const defaultBranches = ['origin/HEAD', 'origin/main', 'main', 'origin/master', 'master'];
+
+/** One git process tries every usual name of the default branch. */
+function onDefaultBranch(folder: string, provider: string): Buffer | undefined {
+  const input = defaultBranches.map((branch) => `${branch}:${recipePath(provider)}\n`).join('');
+  const options = { input, timeout: 10_000, maxBuffer: 8 * 1024 * 1024, env: withoutCredentials(process.env) };
+  const { status, stdout } = spawnSync('git', ['-C', folder, 'cat-file', '--batch'], options);
+  const header = status === 0 ? /^(?:.* missing\n)*\w+ blob (\d+)\n/.exec(stdout.toString('latin1')) : null;
+  return header ? stdout.subarray(header[0].length, header[0].length + Number(header[1])) : undefined;
+}
+
+export interface RecipeFile extends RecipeRead {
+  readonly provider: string;
+  readonly path: string;
+}
+
+/** Validates every YAML file in the working tree's recipe folder. */
+export function readRecipeFolder(folder: string): RecipeFile[] {
+  const directory = join(repositoryRoot(folder), recipeFolder);
+  const names = lstatSync(directory, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(directory).sort() : [];
+  return names
+    .filter((name) => /\.ya?ml$/i.test(name))
+    .map((name): RecipeFile => {
+      const [provider, path] = [name.replace(/\.yaml$/, ''), `${recipeFolder}/${name}`];
+      const invalid = (message: string): Problem[] => [{ code: 'PLAN_INVALID', message, at: { file: path, line: 1, column: 1 } }];
+      if (!namePattern.test(provider))
+        return { provider, path, problems: invalid('this file is never read: name it `<provider>.yaml`, with lowercase letters, digits and `_`') };
+      const bytes = inWorkingTree(folder, provider);
+      return { provider, path, ...(bytes ? readRecipe(bytes, provider, registry) : { problems: invalid('a recipe must be a readable, regular file') }) };
+    });
+}

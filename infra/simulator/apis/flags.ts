@@ -1,0 +1,58 @@
+import { objectAt, put } from '../rest/objects.ts';
+import type { SimContext } from '../state/world.ts';
+import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { bodiesIn, bodyOf, collection, existing, type FakeApi, nextSerial, notFound, ok } from './collection.ts';
+
+/** An update replaces `filters` whole, including the payloads. */
+function posthogFlag(request: SimRequest, context: SimContext): SimResponse {
+  const filters = { groups: [{ properties: [], rollout_percentage: 5 }], payloads: { true: '"blue"' } };
+  const flag = existing(context, request.path, { id: Number(request.params['id']), key: 'wishlist', active: true, filters });
+  return ok(Object.assign(flag.body, bodyOf(request)));
+}
+
+export const posthog: FakeApi = {
+  host: /./,
+  routes: { 'GET /api/projects/:project/feature_flags/:id/': posthogFlag, 'PATCH /api/projects/:project/feature_flags/:id/': posthogFlag },
+};
+
+/** Hosted instances have their name before `/api`. */
+function unleashRoutes(prefix: string): FakeApi['routes'] {
+  const environment = `${prefix}/api/admin/projects/:project/features/:feature/environments/:name`;
+  return {
+    [`GET ${environment}`]: ({ path, params }, context) => ok({ name: params['name'], enabled: true, strategies: bodiesIn(context, `${path}/strategies`) }),
+    ...collection(`${environment}/strategies`, {
+      methods: ['GET', 'PUT', 'DELETE'],
+      build: (body, serial) => ({ ...body, id: `strategy-${serial}`, variants: [] }),
+      list: ok,
+      deleted: () => ({ status: 200 }),
+    }),
+  };
+}
+
+export const unleash: FakeApi = { host: /./, headers: { authorization: /./ }, routes: { ...unleashRoutes(''), ...unleashRoutes('/:instance') } };
+
+/** Every rule request returns the whole gate. */
+function statsigGate(request: SimRequest, context: SimContext): SimResponse {
+  const { method, path, params } = request;
+  const gatePath = path.split('/').slice(0, 6).join('/');
+  const id = params['rule'] ?? `rule${nextSerial(context)}`;
+  if (method === 'POST') put(context, `${gatePath}/rules/${id}`, { id, environments: null, ...bodyOf(request) });
+  else if (method !== 'GET') {
+    const rule = objectAt(context, path);
+    if (!rule) return notFound();
+    Object.assign(rule.body, bodyOf(request));
+    rule.deleted = method === 'DELETE';
+  }
+  return ok({ message: 'Done.', data: { id: params['gate'], isEnabled: true, rules: bodiesIn(context, `${gatePath}/rules`) } });
+}
+
+export const statsig: FakeApi = {
+  host: /^statsigapi\.net$/,
+  headers: { 'statsig-api-key': /./ },
+  routes: {
+    'GET /console/v1/gates/:gate': statsigGate,
+    'POST /console/v1/gates/:gate/rule': statsigGate,
+    'PATCH /console/v1/gates/:gate/rules/:rule': statsigGate,
+    'DELETE /console/v1/gates/:gate/rules/:rule': statsigGate,
+  },
+};

@@ -1,0 +1,69 @@
+import { mergePatch, put } from '../rest/objects.ts';
+import type { SimContext } from '../state/world.ts';
+import { type Json, objectOf, type SimRequest, type SimResponse } from '../wire/message.ts';
+import { bodyOf, collection, created, existing, type FakeApi, nextSerial, ok } from './collection.ts';
+
+const envelope = (result: unknown): Json => ({ success: true, errors: [], messages: [], result });
+
+export const cloudflare: FakeApi = {
+  host: /^api\.cloudflare\.com$/,
+  routes: collection('/client/v4/zones/:zone/dns_records', {
+    methods: ['GET', 'PATCH', 'DELETE'],
+    build: (body, serial) => ({ ...body, id: String(serial).padStart(32, '0') }),
+    show: (record) => envelope({ ...record, ...(record['proxied'] === true && { ttl: 1 }) }),
+    list: (records, { query }) =>
+      ok(envelope(records.filter((record) => ['type', 'name'].every((name) => !query.has(name) || query.get(name) === record[name])))),
+    deleted: ({ id }) => ok({ result: { id } }),
+  }),
+};
+
+export const render: FakeApi = {
+  host: /^api\.render\.com$/,
+  routes: {
+    ...collection('/v1/services/:service/env-vars', { methods: ['GET', 'DELETE'] }),
+    'PUT /v1/services/:service/env-vars/:key': (request, context) =>
+      ok(put(context, request.path, { key: request.params['key'], value: bodyOf(request)['value'] }).body),
+  },
+};
+
+function configVars(request: SimRequest, context: SimContext): SimResponse {
+  const vars = existing(context, request.path, { LANG: 'en_US.UTF-8' });
+  vars.body = mergePatch(vars.body, bodyOf(request)) as Json;
+  return ok(vars.body);
+}
+
+export const heroku: FakeApi = {
+  host: /^api\.heroku\.com$/,
+  headers: { authorization: /^Bearer \S/, accept: /^application\/vnd\.heroku\+json; version=3$/ },
+  routes: { 'GET /apps/:app/config-vars': configVars, 'PATCH /apps/:app/config-vars': configVars },
+};
+
+export const fly: FakeApi = {
+  host: /^api\.machines\.dev$/,
+  routes: {
+    ...collection('/v1/apps', {
+      key: 'name',
+      methods: ['GET', 'DELETE'],
+      build: ({ name, org_slug: slug }, serial) => ({ id: `app${serial}`, name, status: 'pending', organization: { slug } }),
+      created: () => ({ status: 201 }),
+      deleted: () => ({ status: 202 }),
+    }),
+    ...collection('/v1/apps/:app/secrets', { methods: ['GET', 'DELETE'], deleted: () => ok({ version: 1 }) }),
+    'POST /v1/apps/:app/secrets/:name': ({ path, params }, context) =>
+      created(put(context, path, { name: params['name'], digest: `digest${nextSerial(context)}` }).body),
+  },
+};
+
+/** Recognizes the three variable operations by name, and expects their arguments as variables of the same names. */
+function railwayGraphql(request: SimRequest, context: SimContext): SimResponse {
+  const { query, variables } = bodyOf(request);
+  const field = /\{\s*(variables|variableUpsert|variableDelete)\b/.exec(String(query))?.[1];
+  const { projectId, environmentId, serviceId = 'shared', name, value = null } = objectOf(objectOf(variables)?.['input'] ?? variables) ?? {};
+  if (field === undefined || !projectId || !environmentId) return ok({ data: null, errors: [{ message: 'Problem processing request' }] });
+  const stored = existing(context, `${request.path}/${projectId}/${environmentId}/${serviceId}`, { PORT: '8080' });
+  if (field === 'variables') return ok({ data: { variables: stored.body } });
+  stored.body = mergePatch(stored.body, { [String(name)]: value }) as Json;
+  return ok({ data: { [field]: true } });
+}
+
+export const railway: FakeApi = { host: /^backboard\.railway\.com$/, routes: { 'POST /graphql/v2': railwayGraphql } };

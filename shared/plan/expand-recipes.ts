@@ -1,0 +1,109 @@
+import type { Problem } from '../errors/error.ts';
+import { didYouMean } from '../errors/nearest.ts';
+import { isPlainMap, quoted } from '../errors/quoted.ts';
+import type { Params, Plan, PlanLine, PlanPath } from '../model/config/plan.ts';
+import type { AddProblem } from '../yaml/problem-collector.ts';
+import { shapeProblems } from './form-rules.ts';
+import { impliedOp, usesRecipe } from './plan-lines.ts';
+import { findRecipeOp, providerOf, type RecipeCatalog, unknownRecipe } from './recipe-catalog.ts';
+import { recipeLineSchema } from './recipe-params.ts';
+import { exampleProviders, flowYaml } from './recipes/example.ts';
+import type { Recipe } from './recipes/schema.ts';
+import { expandTemplate, locatorHash } from './recipes/template.ts';
+import { lineKeys } from './schema.ts';
+
+interface Expansion {
+  readonly plan: Plan;
+  readonly catalog: RecipeCatalog;
+  readonly add: AddProblem;
+  /** `providers.http`, with the defaults applied so far. */
+  readonly blocks: Map<string, unknown>;
+  /** API name → provider whose defaults it has. */
+  readonly bound: Map<string, string>;
+  /** Errors in recipe files, each listed once however many lines use the file. */
+  readonly fileProblems: Set<Problem>;
+}
+
+/** Sets `recipe` on every valid recipe line and adds the recipes' API defaults to `providers.http`. Reports errors through `add`. */
+export function expandRecipes(plan: Plan, catalog: RecipeCatalog, add: AddProblem): Plan {
+  const blocks = new Map<string, unknown>(Object.entries(plan.providers['http'] ?? {}));
+  const expansion: Expansion = { plan, catalog, add, blocks, bound: new Map(), fileProblems: new Set() };
+  for (const [api, block] of [...blocks]) {
+    if (!isPlainMap(block) || !('recipe' in block)) continue;
+    const [provider, path] = [nameIn(block), ['providers', 'http', api, 'recipe']];
+    const recipe = catalog(provider)?.recipe;
+    if (recipe) bindApi(expansion, api, provider, recipe, path);
+    else {
+      reportMissing(expansion, provider, path, `provider block ${quoted(`http.${api}`)}: `);
+      blocks.delete(api);
+    }
+  }
+  const lines = plan.lines.map((line, index) => (usesRecipe(line) ? expandLine(expansion, line, ['changes', index]) : line));
+  for (const problem of expansion.fileProblems) add(() => problem);
+  const hasHttp = blocks.size > 0 || 'http' in plan.providers;
+  const recipeApis = [...expansion.bound.keys()];
+  return {
+    ...plan,
+    lines,
+    ...(recipeApis.length > 0 && { recipeApis }),
+    providers: { ...plan.providers, ...(hasHttp && { http: Object.fromEntries(blocks) as Params }) },
+  };
+}
+
+const nameIn = ({ recipe }: Record<string, unknown>): string => (typeof recipe === 'string' ? recipe : JSON.stringify(recipe ?? null));
+
+function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanLine {
+  const { plan, catalog, add } = expansion;
+  const name = nameIn(line.params);
+  const opening = `line ${quoted(line.id)}: `;
+  const found = findRecipeOp(catalog, name);
+  if (!found) {
+    reportMissing(expansion, name, [...path, 'recipe'], opening);
+    return line;
+  }
+  const { provider, recipe, op } = found;
+  const schema = recipeLineSchema(op);
+  const problems = shapeProblems({ code: 'PARAM_INVALID', schema, value: line.params, path, positionOf: plan.positionOf, opening, extraKeys: lineKeys });
+  const invalid = (key: string, message: string): number =>
+    problems.push({ code: 'PARAM_INVALID', message: `${opening}${message}`, at: plan.positionOf([...path, key]) });
+  // An action is never implied, so editing a recipe cannot turn a managed resource into one.
+  if (line.op !== op.kind && (line.op !== impliedOp || op.kind === 'action')) invalid('op', `the recipe ${quoted(name)} needs \`op: ${op.kind}\``);
+  const api = typeof line.params['api'] === 'string' ? line.params['api'] : provider;
+  const written = Object.keys(plan.providers['http'] ?? {});
+  if (api === provider || written.includes(api)) bindApi(expansion, api, provider, recipe, [...path, 'recipe']);
+  else invalid('api', `\`providers.http\` has no API ${quoted(api)}${didYouMean(api, written)}: add it, or remove \`api\``);
+  for (const problem of problems) add(() => problem);
+  if (problems.length > 0) return line;
+  return { ...line, op: op.kind, recipe: { name, locator: locatorHash(recipe, op), schema, params: expandTemplate(op, api, line.params) } };
+}
+
+function reportMissing({ plan, catalog, add, fileProblems }: Expansion, name: string, path: PlanPath, opening: string): void {
+  const problems = catalog(providerOf(name))?.problems ?? [];
+  for (const problem of problems) fileProblems.add(problem);
+  if (problems.length > 0) return;
+  const isOpInBlock = path[0] === 'providers' && findRecipeOp(catalog, name) !== undefined;
+  add(() => {
+    const message = isOpInBlock ? `name the provider only: write \`recipe: ${providerOf(name)}\`` : unknownRecipe(catalog, name);
+    return { code: 'PARAM_INVALID', message: `${opening}${message}`, at: plan.positionOf(path) };
+  });
+}
+
+/** Applies a recipe's defaults to an API block. The plan's own keys win. */
+function bindApi({ plan, add, blocks, bound }: Expansion, api: string, provider: string, recipe: Recipe, path: PlanPath): void {
+  const report = (message: string): void => add(() => ({ code: 'PLAN_INVALID', message, at: plan.positionOf(path) }));
+  const [owner, written] = [bound.get(api), blocks.get(api) ?? {}];
+  if (owner !== undefined && owner !== provider)
+    report(`the API ${quoted(api)} belongs to the recipe ${quoted(owner)}: give ${quoted(provider)} its own \`api\``);
+  if (owner !== undefined || !isPlainMap(written)) return;
+  bound.set(api, provider);
+  const { recipe: _name, ...own } = written;
+  const headers = isPlainMap(own['headers']) && { headers: { ...(recipe.api['headers'] as object | undefined), ...own['headers'] } };
+  // A pull request must not be able to remove the need for approval.
+  const production = recipe.api['production'] === true && { production: true };
+  const block = { ...recipe.api, ...own, ...headers, ...production };
+  if ('base_url' in block) blocks.set(api, block);
+  else {
+    report(`the recipe ${quoted(provider)} needs the URL of your instance: add \`providers: ${flowYaml(exampleProviders(api, recipe).providers)}\``);
+    blocks.delete(api);
+  }
+}
