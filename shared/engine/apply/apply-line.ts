@@ -16,6 +16,7 @@ import { entryFor, inspect, reconciles, registerOutputs } from '../inspect/inspe
 import { fingerprintOnceOutputs, hasOnceInputs, onceInputs, onceValues } from '../inspect/once-outputs.ts';
 import { ownedByOther } from '../inspect/ownership-conflict.ts';
 import { underParentLock } from '../inspect/parent.ts';
+import { withCurrentRecipe } from '../inspect/recipe-identity.ts';
 import { isReplaced, pendingReplacement, removeReplaced } from '../inspect/replace.ts';
 import { rotationNote } from '../inspect/rotation.ts';
 import { withheldIds } from '../values/secret-in-identity.ts';
@@ -173,6 +174,7 @@ function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElse
   const inputs = onceInputs(job);
   if (verdict.do === 'nothing' && standing.entry && inputs && !hasOnceInputs(standing.entry, inputs))
     return { ...standing.entry, onceInputs: inputs, onceValues: onceValues(job, standing.entry) };
+  if (verdict.do === 'nothing' && standing.entry) return withCurrentRecipe(job, standing.entry);
   if (verdict.do !== 'refresh' || !standing.entry) return undefined;
   const replaced = standing.entry.id !== undefined && standing.entry.id !== live.id;
   return entryFor(job, resource, live, replaced ? 'adopted' : standing.entry.createdBy, job.tenure.fence);

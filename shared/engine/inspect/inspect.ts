@@ -34,6 +34,7 @@ import {
   withoutOnceOutputs,
 } from './once-outputs.ts';
 import { readOwnership } from './ownership.ts';
+import { reidentifiedByRecipe } from './recipe-identity.ts';
 import { withReplacements } from './replace.ts';
 import { compareWithLastWrite, lastWriteOf, writtenFingerprints } from './rotation.ts';
 
@@ -52,7 +53,7 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
   const refused = refusalOf(job, resources);
   // A line outside the run's selection is only read, so it is never refused.
   if (isUnselectedLine(run, line)) return { reading, resources };
-  const own = onceRefusal(job, resources) ?? refused ?? secretInKey(ports, changes);
+  const own = reidentifiedByRecipe(job, resources) ?? onceRefusal(job, resources) ?? refused ?? secretInKey(ports, changes);
   const refusal = own ?? (overrides.accepted ? undefined : (nothingToAdopt(job, resources) ?? nothingToAccept(job)));
   return { reading, resources, ...(refusal ? { refusal } : {}), ...overrides };
 }
@@ -176,6 +177,7 @@ export function entryFor(job: InspectContext, resource: EvaluatedResource, obser
     adapter: op.adapter,
     op: op.name,
     opVersion: op.version,
+    ...(line.spec.recipe && { recipe: line.spec.recipe }),
     provider: line.spec.provider,
     account: call.identity,
     key: resource.change.key,
