@@ -13,14 +13,13 @@ function jsonEscapes(value: string): string[] {
   return [plain, plain.replaceAll('/', '\\/'), unicode(plain, (hex) => hex), unicode(plain, (hex) => hex.toUpperCase())];
 }
 
-/** Percent-encoded: as a component, as a whole URL, strictly, as a form with `+`, every byte; with upper-case and lower-case hex. */
+/** Percent-encoded: as a component, as a whole URL, strictly, as a form with `+`; with upper-case and lower-case hex. */
 export function percentForms(value: string): string[] {
   const wellFormed = value.toWellFormed();
   const component = encodeURIComponent(wellFormed);
   const strict = component.replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
   const form = new URLSearchParams({ v: wellFormed }).toString().slice(2);
-  const everyByte = hexForm(value).toUpperCase().replace(/../g, '%$&');
-  const upper = [component, encodeURI(wellFormed), strict, form, component.replaceAll('%20', '+'), everyByte];
+  const upper = [component, encodeURI(wellFormed), strict, form, component.replaceAll('%20', '+')];
   return upper.flatMap((text) => [text, text.replace(/%[0-9A-F]{2}/g, (triple) => triple.toLowerCase())]);
 }
 
@@ -41,12 +40,18 @@ export function base64Forms(value: string): string[] {
 /** Lower-case hex. The scanner lower-cases its input to match other cases. */
 export const hexForm = (value: string): string => Buffer.from(value).toString('hex');
 
-/** HTML-escaped with the common entity variants, or with every character as a numeric reference. */
+/** HTML-escaped with the common entity variants. */
 export function htmlForms(value: string): string[] {
   const text = value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
   const quoted = text.replaceAll('"', '&quot;');
   const apostrophes = ['&#39;', '&#x27;', '&apos;'].map((entity) => quoted.replaceAll("'", entity));
   const slashed = quoted.replaceAll("'", '&#x27;').replaceAll('/', '&#x2F;');
+  return [text, quoted, ...apostrophes, slashed];
+}
+
+/** With every character escaped: percent-encoded, or as an HTML numeric reference. */
+export function fullyEscapedForms(value: string): string[] {
+  const everyByte = hexForm(value).replace(/../g, '%$&');
   const points = Array.from(value, (char) => char.codePointAt(0) ?? 0);
   const byNumber = (mark: string, written: readonly string[]) => written.map((number) => `&#${mark}${number};`).join('');
   const hex = points.map((point) => point.toString(16));
@@ -58,7 +63,7 @@ export function htmlForms(value: string): string[] {
       hex.map((number) => number.toUpperCase()),
     ),
   ];
-  return [text, quoted, ...apostrophes, slashed, ...numbered];
+  return [everyByte, everyByte.toUpperCase(), ...numbered];
 }
 
 /** With whitespace trimmed, collapsed or removed. */

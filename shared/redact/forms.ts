@@ -1,4 +1,4 @@
-import { base64Forms, flattenedForms, hexForm, htmlForms, jsonForms, percentForms } from './encodings.ts';
+import { base64Forms, flattenedForms, fullyEscapedForms, hexForm, htmlForms, jsonForms, percentForms } from './encodings.ts';
 
 /** Shorter values would match too much ordinary text. They are counted for a warning but not masked. */
 export const minSecretLength = 4;
@@ -13,13 +13,25 @@ export interface Form {
   readonly fragment: number | undefined;
 }
 
-/** Returns all encodings of a secret, with hex listed separately. May contain duplicates. */
-export function formsOf(value: string): { readonly forms: Form[]; readonly hex: Form[] } {
+/** All encodings of a secret. May contain duplicates. */
+export interface SecretForms {
+  readonly forms: readonly Form[];
+  /** In lower case. */
+  readonly hex: readonly Form[];
+  /** The longest and rarest forms, computed on demand. They can only match a text that {@link mayBeFullyEscaped}. */
+  readonly fullyEscaped: () => Form[];
+}
+
+/** Even the shortest such form or fragment has `&#` or two percent escapes in a row. */
+export const mayBeFullyEscaped = (text: string): boolean => /&#|%..%/.test(text);
+
+export function formsOf(value: string): SecretForms {
   const lines = value.split(/\r\n|\r|\n/).filter((line) => line.length >= minLineLength);
   const parts = [...new Set([value, ...flattenedForms(value), ...lines])];
   const long = (form: Form) => form.text.length >= minSecretLength;
   return {
     forms: parts.flatMap(encodedForms).filter(long),
+    fullyEscaped: () => parts.flatMap((part) => fullyEscapedForms(part).map((text) => formOf(part, text))).filter(long),
     hex: parts.map((part) => formOf(part, hexForm(part))).filter(({ text }) => text.length >= 2 * minSecretLength),
   };
 }

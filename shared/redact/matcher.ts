@@ -21,18 +21,18 @@ export interface Matcher {
  */
 export function createMatcher(): Matcher {
   const known = new Map<string, Form>();
-  const starts = createBuckets();
-  const tails = createBuckets();
+  const starts = createBuckets((form) => form.text);
+  const tails = createBuckets(tailOf);
   let longest = 0;
 
   function add(forms: readonly Form[]): void {
     for (const form of forms) {
       const before = known.get(form.text);
       if (before && (before.fragment ?? Number.POSITIVE_INFINITY) <= (form.fragment ?? Number.POSITIVE_INFINITY)) continue;
-      if (before) starts.drop(before.text, before);
+      if (before) starts.drop(before);
       known.set(form.text, form);
-      starts.put(form.text, form);
-      if (form.fragment !== undefined) tails.put(tailOf(form), form);
+      starts.put(form);
+      if (form.fragment !== undefined) tails.put(form);
       longest = Math.max(longest, form.text.length);
     }
   }
@@ -58,7 +58,7 @@ export function createMatcher(): Matcher {
   function openEnd(text: string): number {
     for (let at = Math.max(0, text.length - longest + 1); at < text.length; at++) {
       const end = text.slice(at);
-      if (starts.begins(end, (form) => form.text) || tails.begins(end, tailOf)) return at;
+      if (starts.begins(end) || tails.begins(end)) return at;
     }
     return text.length;
   }
@@ -122,9 +122,13 @@ function hashAt(text: string, at: number): number {
 /** The filter grows from 4,096 to 262,144 slots. */
 const [minBits, maxBits] = [12, 18];
 
+/** A bucket with more forms than this gets a second index. */
+const crowded = 16;
+
 /** Indexes forms by the first four characters of a search string, and supports prefix queries. */
-function createBuckets() {
+function createBuckets(needleOf: (form: Form) => string) {
   const buckets = new Map<string, Form[]>();
+  const narrowed = new Map<readonly Form[], { readonly width: number; readonly byPrefix: Map<string, Form[]> }>();
   let bits = minBits;
   let hashes: Uint8Array | undefined; // allocated lazily, because many redactors never get a secret
   const prefixes = new Set<string>();
@@ -139,25 +143,41 @@ function createBuckets() {
 
   const bucket = (text: string, at: number): readonly Form[] => buckets.get(text.slice(at, at + minSecretLength)) ?? none;
 
+  /** Similar secrets, such as connection strings, crowd one bucket. It is then indexed by as many characters as its shortest match has. */
+  function candidates(text: string, at: number): readonly Form[] {
+    const forms = bucket(text, at);
+    if (forms.length <= crowded) return forms;
+    let index = narrowed.get(forms);
+    if (!index) {
+      const width = forms.reduce((least, form) => Math.min(least, form.text.length, form.fragment ?? least), Number.POSITIVE_INFINITY);
+      index = { width, byPrefix: Map.groupBy(forms, (form) => needleOf(form).slice(0, width)) };
+      narrowed.set(forms, index);
+    }
+    return index.byPrefix.get(text.slice(at, at + index.width)) ?? none;
+  }
+
   return {
-    put(needle: string, form: Form): void {
-      const first = needle.slice(0, minSecretLength);
+    put(form: Form): void {
+      const first = needleOf(form).slice(0, minSecretLength);
       const forms = buckets.get(first);
-      if (forms) forms.push(form);
-      else {
-        buckets.set(first, [form]);
-        addToFilter(first);
+      if (forms) {
+        forms.push(form);
+        narrowed.delete(forms);
+        return;
       }
-      for (let length = 1; length < minSecretLength; length++) prefixes.add(needle.slice(0, length));
+      buckets.set(first, [form]);
+      addToFilter(first);
+      for (let length = 1; length < minSecretLength; length++) prefixes.add(first.slice(0, length));
     },
-    drop(needle: string, form: Form): void {
-      const forms = buckets.get(needle.slice(0, minSecretLength));
-      forms?.splice(forms.indexOf(form), 1);
+    drop(form: Form): void {
+      const forms = buckets.get(needleOf(form).slice(0, minSecretLength)) ?? [];
+      forms.splice(forms.indexOf(form), 1);
+      narrowed.delete(forms);
     },
     mayHold: (hash: number): boolean => hashes?.[hash >>> (32 - bits)] === 1,
-    at: bucket,
+    at: candidates,
     /** Whether `end` is a proper prefix of a search string. */
-    begins(end: string, needleOf: (form: Form) => string): boolean {
+    begins(end: string): boolean {
       if (end.length < minSecretLength) return prefixes.has(end);
       return bucket(end, 0).some((form) => needleOf(form).length > end.length && needleOf(form).startsWith(end));
     },

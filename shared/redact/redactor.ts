@@ -51,8 +51,7 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
     }
     registered.add(value);
     if (value.length >= minNumberDigits && /^-?\d+$/.test(value)) numbers.add(Math.abs(Number(value)));
-    const { forms, hex } = formsOf(value);
-    scanner.add(forms, hex);
+    scanner.add(formsOf(value));
     for (const part of credentialParts(value)) register(part, about);
   }
 

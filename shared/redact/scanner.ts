@@ -1,5 +1,5 @@
 import { type Decoding, decodingsOf, partialEscapeStart } from './decodings.ts';
-import type { Form } from './forms.ts';
+import { mayBeFullyEscaped, type SecretForms } from './forms.ts';
 import { createMatcher, joinSpans, type Matcher, type Span } from './matcher.ts';
 
 /** Shorter matches across a line break are treated as coincidences. */
@@ -9,8 +9,7 @@ const minBufferedAcrossBreak = 3;
 
 /** Finds secrets in every decoding of a text ({@link decodingsOf}), matching hex case-insensitively. Spans refer to the original text. */
 export interface Scanner {
-  /** `hex`: forms of hex digits, in lower case. */
-  add(forms: readonly Form[], hex: readonly Form[]): void;
+  add(secret: SecretForms): void;
   spans(text: string): Span[];
   /** Returns the length of the prefix of `text` whose masking later input cannot affect. */
   stableLength(text: string): number;
@@ -21,8 +20,14 @@ const hexRun = /[0-9a-f]{8}/i;
 export function createScanner(): Scanner {
   const matcher = createMatcher();
   const hexMatcher = createMatcher();
+  const deferred: SecretForms['fullyEscaped'][] = [];
+
+  function addDeferred(): void {
+    for (const forms of deferred.splice(0)) matcher.add(forms());
+  }
 
   function spansIn({ view, joined }: Decoding): Span[] {
+    if (mayBeFullyEscaped(view.text)) addDeferred();
     const found = [...matcher.spans(view.text), ...(hexRun.test(view.text) ? hexMatcher.spans(lowerHex(view.text)) : [])];
     return found.flatMap((span) => {
       const kept = joined ? acrossBreak(span, view) : span;
@@ -35,6 +40,7 @@ export function createScanner(): Scanner {
   }
 
   function stableLength(text: string): number {
+    addDeferred();
     const cut = partialEscapeStart(text);
     const decodings = decodingsOf(text.slice(0, cut), true);
     const ends = decodings.map((decoding) => {
@@ -46,7 +52,8 @@ export function createScanner(): Scanner {
   }
 
   return {
-    add(forms, hex) {
+    add({ forms, hex, fullyEscaped }) {
+      deferred.push(fullyEscaped);
       matcher.add(forms);
       hexMatcher.add(hex);
     },
