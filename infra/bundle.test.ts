@@ -29,7 +29,7 @@ beforeAll(async () => {
   symlinkSync(join(import.meta.dirname, '..', 'node_modules'), join(root, 'node_modules'));
   write('package.json', '{"type":"module"}');
   write('functions/line-worker/handler.ts', handler);
-  write('functions/cli/main.ts', cli);
+  write('functions/cli/start.ts', cli);
   write('dist/functions/gone/index.mjs', 'left by an earlier build');
   made = await bundle(root, join(root, 'dist'));
 });

@@ -59,9 +59,18 @@ async function bundleToolJob(root: string, outdir: string, logLevel: LogLevel): 
 
 /** The CLI, plus the tool job that it starts from the same directory. */
 const cliSources = [
-  { in: 'functions/cli/main.ts', out: 'cli/main' },
+  { in: 'functions/cli/start.ts', out: 'cli/main' },
   { in: 'functions/cli/backends/local/workers/tool-job.ts', out: 'cli/tool-job' },
 ];
+
+/** Importing a built-in module as ESM evaluates all its lazy exports. For `node:http` that loads the whole of undici. */
+const lazyBuiltins: Plugin = {
+  name: 'lazy-builtins',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:https?$/ }, ({ path }) => ({ path, namespace: 'builtin' }));
+    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({ contents: `module.exports = process.getBuiltinModule('${path}');` }));
+  },
+};
 
 /** Bundles the CLI into `outdir`/cli for the oldest supported Node.js. Each dynamic import becomes a chunk, so a command loads only its own code. */
 export async function bundleCli(root: string, outdir: string, logLevel: LogLevel = 'warning', plugins: Plugin[] = []): Promise<Bundle[]> {
@@ -75,7 +84,7 @@ export async function bundleCli(root: string, outdir: string, logLevel: LogLevel
     logLevel,
     absWorkingDir: root,
     external: externalPackages,
-    plugins,
+    plugins: [lazyBuiltins, ...plugins],
     splitting: true,
     // Beside main.mjs, because modules find files relative to `import.meta.url`.
     chunkNames: 'cli/[name]-[hash]',

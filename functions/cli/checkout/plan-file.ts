@@ -5,6 +5,7 @@ import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read.ts';
+import { limitHeapGrowth } from '../limit-heap.ts';
 import { mergedRecipes } from './recipe-files.ts';
 
 /** A validated plan file. */
@@ -44,6 +45,7 @@ function readErrorHint(error: unknown): string {
 /** Reads and validates the plan file. @throws LockkeeperError with the first error; `details.problems` lists all if there are several. */
 export function readPlanFile(folder: string, path: string): PlanFile {
   const bytes = readPlanBytes(folder, path);
+  limitHeapGrowth(bytes.length, 'plan');
   const { plan, problems, warnings } = readPlan(bytes, path, registry, mergedRecipes(folder));
   const [first, ...more] = problems;
   if (first) throw new LockkeeperError(more.length === 0 ? first : { ...first, details: { ...first.details, problems } });
