@@ -1,0 +1,84 @@
+/** The local backend in a long-lived process. test/e2e/cli-folder.test.ts covers separate processes. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { readLock } from '../../../../infra/local/lock/lock-record.ts';
+import { openVault } from '../../../../infra/local/secrets/vault.ts';
+import { startSim } from '../../../../infra/simulator/sim.ts';
+import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import { parseReference } from '../../../../shared/secrets/reference.ts';
+import { ledgerKey } from '../../../../shared/table/keys.ts';
+import type { Context } from '../../model/context.ts';
+import { createLocalBackend } from './backend.ts';
+import { createLocalLog } from './store.ts';
+import { storedSecretSource } from './workers/stored-secrets.ts';
+
+const plan = 'release.plan.yaml';
+
+async function project() {
+  const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-backend-'));
+  const sim = await startSim();
+  onTestFinished(() => sim.stop().then(() => rmSync(cwd, { recursive: true })));
+  writeFileSync(join(cwd, plan), `version: 1\nchanges:\n  - { id: url, adapter: clerk, op: redirect_allow, url: "https://\${ctx.scope}.example.test/" }\n`);
+  for (const command of ['init -q -b main', '-c user.name=a -c user.email=a@example.test commit -q --allow-empty -m first'])
+    execFileSync('git', command.split(' '), { cwd });
+  const [notes, logged]: [string[], string[]] = [[], []];
+  const context: Context = {
+    cwd,
+    environment: { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' },
+    reporter: { note: (text) => void notes.push(text), progress: { show: () => undefined, clear: () => undefined } },
+    redactor: createRedactor(),
+    signal: new AbortController().signal,
+    log: (text) => void logged.push(text),
+    version: 'test',
+  };
+  const backend = createLocalBackend({ command: 'apply', stateDir: 'state', sim: false, local: false }, context);
+  const apply = async (pr: number): Promise<string> => (await backend.run({ intent: 'apply', plan, pr, options: { reconcile: false } })).report.status;
+  return { sim, context, backend, apply, notes, logged, isLocked: () => readLock(join(cwd, 'state'))?.record.released === false };
+}
+
+it('commits the intent before the request, and lets the first caller leave while a later run continues', async () => {
+  const { sim, backend, apply, isLocked } = await project();
+  sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true });
+  const { applying } = await backend.write('operate', async () => {
+    const applying = apply(1);
+    await sim.control.untilHeld();
+    return { applying };
+  });
+  const ledger = await backend.readScope({ plan, pr: 1 }, ({ store }, scope) => store.table.get(ledgerKey(scope.key, 'url')));
+  expect(JSON.stringify(ledger?.['entries'])).toContain('intent');
+  sim.control.release();
+  expect([await applying, isLocked()]).toEqual(['complete', false]);
+});
+
+it('runs overlapping calls, and is not disturbed by one that throws', async () => {
+  const { backend, apply, isLocked } = await project();
+  const failing = backend.write('operate', () => Promise.reject(new Error('refused'))).catch((error: Error) => error.message);
+  expect(await Promise.all([failing, apply(1), apply(2), apply(3)])).toEqual(['refused', 'complete', 'complete', 'complete']);
+  expect([await apply(1), isLocked()]).toEqual(['complete', false]);
+});
+
+it('shows only errors of the workers, and masks their log', async () => {
+  const { context, notes, logged } = await project();
+  context.redactor.register('canary-value');
+  const log = createLocalLog(context, context.redactor);
+  log.info('swept');
+  log.error('canary-value failed', { code: 'INTERNAL', error: new Error('got canary-value') });
+  expect(notes).toEqual(['[REDACTED] failed (INTERNAL). Set LOCKKEEPER_DEBUG=1 for details.']);
+  expect(logged).toEqual([expect.stringContaining('swept'), expect.stringContaining('got [REDACTED]')]);
+});
+
+it.each([
+  ['aws-sm://shop#KEY', { value: 'one' }],
+  ['ssm://shop', { value: 'two' }],
+  ['aws-sm://other', { why: expect.stringContaining('does not exist') }],
+  ['aws-sm://lockkeeper/sealing-key', { why: expect.stringContaining('is not allowed') }],
+])('resolves %s against secrets.json', async (text, expected) => {
+  const vault = openVault();
+  vault.write('secret', 'shop', '{"KEY":"one"}');
+  vault.write('parameter', 'shop', 'two');
+  const reference = parseReference(text);
+  expect(reference && (await storedSecretSource(vault, 'lockkeeper').resolve('preview', reference))).toMatchObject(expected);
+});
