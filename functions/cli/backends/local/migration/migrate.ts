@@ -91,5 +91,7 @@ function moveToBackup(folder: string): void {
   const backup = backupFolder(folder);
   mkdirSync(dirname(journalFile(backup)), { recursive: true });
   replaceFile(journalFile(backup), journalEntries(folder));
-  for (const part of ['bucket/blobs', 'queues', 'table']) if (existsSync(join(folder, part))) renameDurably(join(folder, part), join(backup, part));
+  // An older CLI creates an empty blobs folder again before it meets the fence.
+  for (const part of ['bucket/blobs', 'queues', 'table'])
+    if (existsSync(join(folder, part)) && !existsSync(join(backup, part))) renameDurably(join(folder, part), join(backup, part));
 }
