@@ -21,7 +21,7 @@ const siteIn = ({ world }: SimContext, site: string): NetlifySite => findOrThrow
 export const netlifyEdits = {
   /** A null value deletes that context's value. */
   'netlify.set': edit(value, ({ site, key, context, branch, value, secret }, scene) => {
-    const variable = putValues(scene, siteIn(scene, site), key, [{ context, context_parameter: branch, value: value ?? '' }]);
+    const variable = putValues(scene, siteIn(scene, site), key, [{ context, ...(branch && { context_parameter: branch }), value: value ?? '' }]);
     if (value === null) variable.values.pop();
     variable.secret ||= secret;
     return {};

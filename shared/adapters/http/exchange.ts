@@ -1,3 +1,4 @@
+import { retryAfterOf } from './retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { WireBody } from './wire-body.ts';
 
@@ -64,7 +65,7 @@ export async function exchange(url: URL, request: OutgoingRequest, deadline: Abo
     return {
       kind: 'answered',
       status: response.status,
-      retryAfter: response.headers.get('retry-after'),
+      retryAfter: retryAfterOf(response),
       headers: response.headers,
       text: await readBody(response),
     };

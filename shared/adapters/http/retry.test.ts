@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { retryAfterMs } from './retry.ts';
+import { retryAfterMs, retryAfterOf } from './retry.ts';
 
 const now = Date.UTC(2026, 0, 5, 12, 0, 0);
 
@@ -19,4 +19,13 @@ describe('Retry-After', () => {
   it.each([null, '', '1.5', '-3', 'soon', '2026-01-05'])('%s is ignored', (header) => {
     expect(retryAfterMs(header, now)).toBeUndefined();
   });
+});
+
+it.each([
+  [429, '1770019200', 'Mon, 02 Feb 2026 08:00:00 GMT'],
+  [429, '1770019200001', 'Mon, 02 Feb 2026 08:00:01 GMT'],
+  [429, '17', null],
+  [503, '1770019200', null],
+])('status %i with X-RateLimit-Reset %s is retried at %s', (status, reset, expected) => {
+  expect(retryAfterOf({ status, headers: new Headers({ 'x-ratelimit-reset': reset }) })).toBe(expected);
 });

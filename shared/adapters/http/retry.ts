@@ -52,3 +52,10 @@ export function retryAfterMs(header: string | null, now: number): number | undef
   const date = /^[A-Z][a-z]{2,8}, /.test(text) ? Date.parse(text) : Number.NaN;
   return Number.isNaN(date) ? undefined : Math.min(Math.max(date - now, 0), longestPauseMs);
 }
+
+/** `Retry-After`, or for a 429 without one, the date in `X-RateLimit-Reset`. Netlify sends that in epoch seconds, LaunchDarkly in epoch ms. */
+export function retryAfterOf({ status, headers }: Pick<Response, 'status' | 'headers'>): string | null {
+  const reset = headers.get('x-ratelimit-reset') ?? '';
+  if (status !== 429 || headers.has('retry-after') || !/^\d{10}(\d{3})?$/.test(reset)) return headers.get('retry-after');
+  return new Date(Math.ceil(Number(reset.padEnd(13, '0')) / 1_000) * 1_000).toUTCString();
+}
