@@ -143,9 +143,9 @@ describe('a plan file', () => {
   });
 
   it('keeps provider blocks of reserved adapters', () => {
-    const { plan } = planOf('version: 1\nproviders:\n  netlify: { site: s }\nchanges: []\n');
+    const { plan } = planOf('version: 1\nproviders:\n  xata: { site: s }\nchanges: []\n');
 
-    expect(plan.providers).toEqual({ netlify: { site: 's' } });
+    expect(plan.providers).toEqual({ xata: { site: 's' } });
   });
 
   it('takes the first map of a merge list for a key that several have', () => {

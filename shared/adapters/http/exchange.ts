@@ -1,5 +1,5 @@
-import { retryAfterOf } from './retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { retryAfterOf } from './retry.ts';
 import type { WireBody } from './wire-body.ts';
 
 /** Measured after decompression. Far above the largest list page that any adapter requests. */

@@ -19,7 +19,13 @@ const variations = [
   { _id: 'json', value: { b: 1, a: [2] } },
 ];
 
-it.each([[true, 'boolean'], ['true', 'boolean'], ['On', 'boolean'], ['1.50', 'number'], ['{"a":[2],"b":1}', 'json']])('%j selects the %s variation', (wanted, id) => {
+it.each([
+  [true, 'boolean'],
+  ['true', 'boolean'],
+  ['On', 'boolean'],
+  ['1.50', 'number'],
+  ['{"a":[2],"b":1}', 'json'],
+])('%j selects the %s variation', (wanted, id) => {
   expect(chooseVariation('flag', variations, wanted)._id).toBe(id);
 });
 

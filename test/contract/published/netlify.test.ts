@@ -22,7 +22,8 @@ type SwaggerPath = Pick<SwaggerOperation, 'parameters'> & { readonly get: Swagge
 /** Converts Netlify's Swagger 2 description, whose references are already inlined, to OpenAPI 3. */
 function description(): Description {
   const { paths } = createRequire(import.meta.url)('@netlify/open-api') as { paths: Record<string, SwaggerPath> };
-  const mapValues = <A, B>(map: Record<string, A>, convert: (value: A) => B) => Object.fromEntries(Object.entries(map).map(([key, value]) => [key, convert(value)]));
+  const mapValues = <A, B>(map: Record<string, A>, convert: (value: A) => B) =>
+    Object.fromEntries(Object.entries(map).map(([key, value]) => [key, convert(value)]));
   const json = ({ schema }: { readonly schema?: Schema }) => (schema ? { content: { 'application/json': { schema } } } : {});
   const operations = ({ parameters: shared = [], ...methods }: SwaggerPath) =>
     mapValues(methods, ({ parameters = [], responses }): Operation => {

@@ -31,10 +31,19 @@ describe('example plans', () => {
     expect([...problems, ...warnings]).toEqual([]);
   });
 
+  const singleProviderPages = /\/(netlify|cloudflare|launchdarkly)\.md$/;
+  it.each(plans.filter(({ page }) => singleProviderPages.test(page)))('$page', ({ page, body }) =>
+    playPlan(page, body, {
+      secrets: { NETLIFY_AUTH_TOKEN: 'netlify-token', CLOUDFLARE_API_TOKEN: 'cloudflare-token', LAUNCHDARKLY_ACCESS_TOKEN: 'launchdarkly-token' },
+      steps: [{ open: 'feat', expect: { status: 'complete', writes: 1 } }, usual.at(-1)],
+    }),
+  );
+
   it('are all run by a test', () => {
     const played = plans.filter(
       ({ page, body }) =>
         body.includes('clerk') ||
+        singleProviderPages.test(page) ||
         page === 'docs/guides/http.md' || // in test/contract/http
         ['README.md', 'docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),

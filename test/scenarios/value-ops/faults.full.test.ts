@@ -6,7 +6,13 @@ const play = usePlayer();
 describe.each(valueOps)('$name', (op) => {
   const cases = [
     { write: 'create', before: [], step: { open: 'feat' }, after: [closed], stored: [] },
-    { write: 'update and restore', before: [opened], step: { push: true, plan: planOf(op.line(1), failingLine), expect: { status: 'failed', notUndone: [] } }, after: [], stored: [0] },
+    {
+      write: 'update and restore',
+      before: [opened],
+      step: { push: true, plan: planOf(op.line(1), failingLine), expect: { status: 'failed', notUndone: [] } },
+      after: [],
+      stored: [0],
+    },
     { write: 'destroy', before: [opened], step: closed, after: [], stored: [] },
   ];
 
@@ -24,7 +30,12 @@ describe.each(valueOps)('$name', (op) => {
 
   const on = ['POST /accounts/**', 'PATCH /accounts/**', 'DELETE /accounts/**', 'PATCH /flags/**'];
 
-  it.each(cases.flatMap((one) => [{ ...one, fault: { drop: true } }, { ...one, fault: { fail: { status: 429, retryAfter: 30 } } }]))('$write survives $fault', async ({ before, step, after, stored, fault }) => {
+  it.each(
+    cases.flatMap((one) => [
+      { ...one, fault: { drop: true } },
+      { ...one, fault: { fail: { status: 429, retryAfter: 30 } } },
+    ]),
+  )('$write survives $fault', async ({ before, step, after, stored, fault }) => {
     expect(op.stored(await play(op, [...before, { ...step, chaos: [{ on, ...fault }] }, ...after]))).toEqual(stored);
   });
 

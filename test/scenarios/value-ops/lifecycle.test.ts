@@ -6,7 +6,14 @@ const play = usePlayer();
 describe.each(valueOps)('$name', (op) => {
   it('is written once per change although every message arrives twice', async () => {
     const steps = [{ open: 'feat' }, { push: true, plan: planOf(op.line(1)) }, { close: true }];
-    expect(op.stored(await play(op, steps.map((step) => ({ ...step, twice: true, expect: { status: 'complete', writes: 1 } }))))).toEqual([]);
+    expect(
+      op.stored(
+        await play(
+          op,
+          steps.map((step) => ({ ...step, twice: true, expect: { status: 'complete', writes: 1 } })),
+        ),
+      ),
+    ).toEqual([]);
   });
 
   it('is restored when a later line fails', async () => {

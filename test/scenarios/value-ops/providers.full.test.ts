@@ -35,14 +35,16 @@ describe('netlify.env', () => {
     play(op, [{ edit: [{ 'netlify.set': { key: 'URL', context: 'all', value: 'x' } }] }, refused('PROVIDER_CONFLICT', 'all deploy contexts')]));
 
   it.each(['main', 'ma*'])('refuses branch %s, which would reach production', (branch) =>
-    play(op, [refused('PARAM_INVALID', 'production branch')], { plan: planOf({ ...op.line(0), branch }) }));
+    play(op, [refused('PARAM_INVALID', 'production branch')], { plan: planOf({ ...op.line(0), branch }) }),
+  );
 
   it.each([
     ['ready', { status: 'complete', clerk: ['https://deploy-preview-1--storefront.netlify.app'] }],
     ['error', { codes: ['EXTERNAL_FAILED'], clerk: [] }],
     ['skipped', { codes: ['BUILD_SKIPPED'], clerk: [] }],
   ])('resumes a waiting line when the deploy is %s', (outcome, expected) =>
-    play(op, [{ open: 'feat', expect: { lines: { cb: 'waiting' } } }, { edit: [{ 'netlify.finish': { outcome } }] }, { tick: 15, expect: expected }], { plan }));
+    play(op, [{ open: 'feat', expect: { lines: { cb: 'waiting' } } }, { edit: [{ 'netlify.finish': { outcome } }] }, { tick: 15, expect: expected }], { plan }),
+  );
 
   it('rebuilds its own Deploy Preview once after a write, even if the response is lost (P8)', async () => {
     const { netlify } = await play(op, [
@@ -77,13 +79,19 @@ describe('cloudflare.pages_env', () => {
       { push: true, plan: planOf(pagesVariable.line(0)), expect: { writes: 1, lines: { it: { notes: { wrangler: '*' } } } } },
       { push: true, plan: planOf(op.line(0)), expect: { writes: 1 } },
     ]);
-    expect(cloudflare.projects[0]?.configs.preview).toMatchObject({ wrangler_config_hash: 'abc', env_vars: { OTHER: { value: 'theirs' }, URL: { type: 'secret_text' } } });
+    expect(cloudflare.projects[0]?.configs.preview).toMatchObject({
+      wrangler_config_hash: 'abc',
+      env_vars: { OTHER: { value: 'theirs' }, URL: { type: 'secret_text' } },
+    });
   });
 });
 
 describe('launchdarkly.flag_target', () => {
   const op = flagTarget;
-  const planIn = (environment: string, ...lines: object[]): object => ({ ...planOf(...lines), providers: { launchdarkly: { project: 'storefront', environment } } });
+  const planIn = (environment: string, ...lines: object[]): object => ({
+    ...planOf(...lines),
+    providers: { launchdarkly: { project: 'storefront', environment } },
+  });
 
   it('needs approval to write a production environment from a pull request (R1.27)', () =>
     play(op, [
@@ -94,7 +102,10 @@ describe('launchdarkly.flag_target', () => {
   it('needs one approval for a move and the line that uses its output', () => {
     const user = { id: 'next', adapter: 'launchdarkly', op: 'flag_target', flag: 'new-checkout', key: { from: 'it.variation_id' } };
     const approve = { command: 'approve $digest', as: 'robin', expect: { status: 'complete', questions: 1 } };
-    return play(op, [0, 1].flatMap((value) => [{ main: true, plan: planIn('production', op.line(value), user) }, approve]));
+    return play(
+      op,
+      [0, 1].flatMap((value) => [{ main: true, plan: planIn('production', op.line(value), user) }, approve]),
+    );
   });
 
   it('refuses a critical environment that the plan does not call production', () =>
@@ -103,7 +114,9 @@ describe('launchdarkly.flag_target', () => {
   it('names an unknown environment', () => play(op, [refused('PROVIDER_NOT_FOUND', 'no environment qa')], { plan: planIn('qa', op.line(0)) }));
 
   it('explains an approval that LaunchDarkly requires', () =>
-    play(op, [{ open: 'feat', expect: { lines: { it: { code: 'PROVIDER_INVALID', says: 'requires approvals' } } } }], { settings: { launchdarkly: { requireApproval: ['test'] } } }));
+    play(op, [{ open: 'feat', expect: { lines: { it: { code: 'PROVIDER_INVALID', says: 'requires approvals' } } } }], {
+      settings: { launchdarkly: { requireApproval: ['test'] } },
+    }));
 
   it('retries after a concurrent change, and leaves other targets alone', async () => {
     const chaos = [{ provider: 'launchdarkly', fail: { status: 409 } }];
