@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SourceTree } from '../../shared/iac/checkout/tree.ts';
 import { decryptObject, sha256Of } from '../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
 import type { EncryptedObjectRef, StackPlan, Tool, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './checkout/check-out.ts';
-import type { SourceTree } from './checkout/tree.ts';
 import type { ApplyResult, DriverContext, DriverFactory, PlanToApply, ToolDriver } from './driver.ts';
 import { installTool } from './install/install.ts';
 import { versionsToInstall, versionWarning } from './install/versions.ts';

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { packedFiles } from '../../shared/iac/checkout/tar-file.ts';
 import { encryptObject } from '../../shared/iac/jobs/encrypted-object.ts';
 import { type Mailbox, mailboxKey } from '../../shared/iac/jobs/mailbox.ts';
 import { readHello, readResult, sendInput } from '../../shared/iac/jobs/worker-mailbox.ts';
@@ -11,7 +12,6 @@ import type { ToolWork } from '../../shared/model/iac/tool-work.ts';
 import { s3Reads, s3Writes } from '../../shared/platform/aws/aws-clients.ts';
 import { s3Objects } from '../../shared/platform/aws/s3-objects.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
-import { packedFiles } from '../../shared/platform/tar-file.ts';
 import { encryptionKey } from '../../shared/secrets/keys.ts';
 import { startBucket } from '../../test/contract/buckets.ts';
 import { mixed, type Play, recordedTool } from '../../test/support/tools/terraform/play.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { packedFiles, type TarFile } from '../../shared/platform/tar-file.ts';
+import { packedFiles, type TarFile } from '../../shared/iac/checkout/tar-file.ts';
 import { pathInSource, unpackSource } from './source.ts';
 import { ToolFailed } from './tool-failed.ts';
 

@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
-import { nameGap, openCheckout } from '../../shared/platform/checkout/checkout.ts';
-import { TarError, type TarFile } from '../../shared/platform/tar-file.ts';
-import { outsideGap, type SourceTree, sourceTree } from './checkout/tree.ts';
+import { nameGap, openCheckout } from '../../shared/iac/checkout/checkout.ts';
+import { TarError, type TarFile } from '../../shared/iac/checkout/tar-file.ts';
+import { outsideGap, type SourceTree, sourceTree } from '../../shared/iac/checkout/tree.ts';
 import { ToolFailed } from './tool-failed.ts';
 
 /**

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { packCheckout, submoduleGap } from '../../../shared/platform/checkout/checkout.ts';
+import { packCheckout, submoduleGap } from '../../../shared/iac/checkout/checkout.ts';
+import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import type { Stack } from '../../../shared/iac/checkout/usage.ts';
 import { git, scratchFolder, writeFiles } from '../../../test/support/tools/git/repository.ts';
 import { openJobFixture, workOn } from '../job.fixture.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './check-out.ts';
-import type { SourceTree } from './tree.ts';
-import type { Stack } from './usage.ts';
 
 /** Files by path; `-> target` is a link. */
 type Files = Readonly<Record<string, string>>;

@@ -1,13 +1,13 @@
 import { globSync, rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import type { Gap } from '../../../shared/platform/checkout/checkout.ts';
+import type { Gap } from '../../../shared/iac/checkout/checkout.ts';
+import { withoutComments } from '../../../shared/iac/checkout/references.ts';
+import { resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { analyzeUsage, type Stack } from '../../../shared/iac/checkout/usage.ts';
 import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import { unpackSource } from '../source.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { provideGit } from './git-folder.ts';
-import { withoutComments } from './references.ts';
-import { resolvePath, type SourceTree } from './tree.ts';
-import { analyzeUsage, type Stack } from './usage.ts';
 
 /**
  * Writes the commit's files into `source`, and refuses a stack that uses one that differs from a git checkout.

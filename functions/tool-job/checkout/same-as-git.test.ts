@@ -3,8 +3,8 @@ import { lstatSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { openCheckout, packCheckout } from '../../../shared/iac/checkout/checkout.ts';
 import { attributesIn } from '../../../shared/platform/checkout/attributes.ts';
-import { openCheckout, packCheckout } from '../../../shared/platform/checkout/checkout.ts';
 import { gitCodeHost } from '../../../shared/platform/git/code-host.ts';
 import { githubCodeHost } from '../../../shared/platform/github/code-host.ts';
 import { manualClock } from '../../../test/support/ports/manual-clock.ts';

@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
+import { type SourceTree, sourceTree } from '../../../shared/iac/checkout/tree.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { scratchFolder } from '../../../test/support/tools/git/repository.ts';
-import { type SourceTree, sourceTree } from '../checkout/tree.ts';
 import { defaultVersions } from './releases.ts';
 import { versionsToInstall, versionWarning } from './versions.ts';
 

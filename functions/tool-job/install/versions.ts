@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { foldersUp, resolvePath, type SourceTree } from '../../../shared/iac/checkout/tree.ts';
 import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
 import type { Tool, ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import { foldersUp, resolvePath, type SourceTree } from '../checkout/tree.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { defaultVersions } from './releases.ts';
 import { fileInZip } from './zip.ts';

@@ -1,4 +1,4 @@
-import { packedFiles } from '../../../shared/platform/tar-file.ts';
+import { packedFiles } from '../../../shared/iac/checkout/tar-file.ts';
 import type { SimContext } from '../state/world.ts';
 import type { SimRequest, SimResponse } from '../wire/message.ts';
 import { resolve } from './commits.ts';

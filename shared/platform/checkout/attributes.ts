@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import ignore from 'ignore';
-import type { TarFile } from '../tar-file.ts';
+import type { TarFile } from '../../iac/checkout/tar-file.ts';
 
 /** Git attributes of one file: true if set, false if unset, or a value. https://git-scm.com/docs/gitattributes */
 export type Attributes = Readonly<Record<string, string | boolean | undefined>>;

@@ -1,4 +1,4 @@
-import { maxCheckoutBytes, packCheckout } from '../checkout/checkout.ts';
+import { maxCheckoutBytes, packCheckout } from '../../iac/checkout/checkout.ts';
 import { commitFiles } from './commit-files.ts';
 import { type Git, gitFailed } from './git.ts';
 import { folderFiles, workingFiles } from './working-files.ts';

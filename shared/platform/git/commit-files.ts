@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Checkout, mergeCheckouts, mountedAt, nameGap, onlyGap, submoduleGap } from '../checkout/checkout.ts';
-import { submodulesIn } from '../checkout/gitmodules.ts';
+import { type Checkout, mergeCheckouts, mountedAt, nameGap, onlyGap, submoduleGap } from '../../iac/checkout/checkout.ts';
+import { submodulesIn } from '../../iac/checkout/gitmodules.ts';
 import { type Git, gitIn } from './git.ts';
 import { type IndexEntry, indexEntries, isSubmodule, records } from './index-entries.ts';
 import { type Budget, readFiles } from './read-files.ts';

@@ -1,4 +1,4 @@
-import { maxSourceBytes, sourceTooLarge } from '../../iac/jobs/source-size.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../iac/checkout/source-size.ts';
 import type { Git } from './git.ts';
 
 export interface IndexEntry {

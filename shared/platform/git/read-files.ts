@@ -1,6 +1,6 @@
 import { lstatSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
-import { type Checkout, mergeCheckouts, nameGap, onlyGap, sizeGap } from '../checkout/checkout.ts';
+import { type Checkout, mergeCheckouts, nameGap, onlyGap, sizeGap } from '../../iac/checkout/checkout.ts';
 
 /** How many more bytes may be read, shared by a repository and its submodules. */
 export interface Budget {

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Checkout, mergeCheckouts, mountedAt, onlyGap, submoduleGap } from '../checkout/checkout.ts';
-import { submodulesIn } from '../checkout/gitmodules.ts';
-import type { TarFile } from '../tar-file.ts';
+import { type Checkout, mergeCheckouts, mountedAt, onlyGap, submoduleGap } from '../../iac/checkout/checkout.ts';
+import { submodulesIn } from '../../iac/checkout/gitmodules.ts';
+import type { TarFile } from '../../iac/checkout/tar-file.ts';
 import { type Clone, commitFiles, submoduleFiles } from './commit-files.ts';
 import { type Git, gitIn } from './git.ts';
 import { type IndexEntry, indexEntries, isSubmodule, records } from './index-entries.ts';

@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
 import { LockkeeperError } from '../../errors/error.ts';
-import { sourceTooLarge } from '../../iac/jobs/source-size.ts';
+import { type Checkout, mergeCheckouts, mountedAt, onlyGap, packCheckout, submoduleGap } from '../../iac/checkout/checkout.ts';
+import { submodulesIn } from '../../iac/checkout/gitmodules.ts';
+import { sourceTooLarge } from '../../iac/checkout/source-size.ts';
+import { maxEntries, maxUnpackedBytes, readTar, type TarFile, TarTooLargeError } from '../../iac/checkout/tar-file.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { type Checkout, mergeCheckouts, mountedAt, onlyGap, packCheckout, submoduleGap } from '../checkout/checkout.ts';
-import { submodulesIn } from '../checkout/gitmodules.ts';
-import { maxEntries, maxUnpackedBytes, readTar, type TarFile, TarTooLargeError } from '../tar-file.ts';
 import { type RepositoryApi, repositoryApi } from './api.ts';
 import type { GithubIdentity } from './identity.ts';
 import { type Budget, restoreFiles } from './restore-files.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
+import { type Checkout, mergeCheckouts, nameGap, onlyGap } from '../../iac/checkout/checkout.ts';
+import type { TarFile } from '../../iac/checkout/tar-file.ts';
 import { type Attributes, attributesIn, checkedOut, isAttributesFile, isConverted } from '../checkout/attributes.ts';
-import { type Checkout, mergeCheckouts, nameGap, onlyGap } from '../checkout/checkout.ts';
-import type { TarFile } from '../tar-file.ts';
 import type { RepositoryApi } from './api.ts';
 import { blobOf, type TreeEntry } from './tree.ts';
 

@@ -1,5 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
-import { maxSourceBytes, sourceTooLarge } from '../../iac/jobs/source-size.ts';
+import { maxSourceBytes, sourceTooLarge } from '../../iac/checkout/source-size.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { RepositoryApi } from './api.ts';
 import { ResponseTooLarge } from './read-bytes.ts';

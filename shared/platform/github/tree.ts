@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { sourceTooLarge } from '../../iac/jobs/source-size.ts';
-import { maxEntries } from '../tar-file.ts';
+import { sourceTooLarge } from '../../iac/checkout/source-size.ts';
+import { maxEntries } from '../../iac/checkout/tar-file.ts';
 import type { RepositoryApi } from './api.ts';
 
 /** https://docs.github.com/en/rest/git/trees#get-a-tree */

@@ -1,4 +1,4 @@
-import { packedFiles } from '../../../shared/platform/tar-file.ts';
+import { packedFiles } from '../../../shared/iac/checkout/tar-file.ts';
 import type { CheckRun, CodeHost, Comment, Delivery, Permission, PullRequest, Repository } from '../../../shared/ports/code-host.ts';
 import { type FakeIssues, fakeIssues } from './fake-issues.ts';
 

@@ -4,9 +4,9 @@
  */
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { maxSourceBytes, sourceTooLarge } from '../../iac/jobs/source-size.ts';
-import { maxEntries, packedFiles, readTar, type TarFile } from '../tar-file.ts';
 import { submodulesIn } from './gitmodules.ts';
+import { maxSourceBytes, sourceTooLarge } from './source-size.ts';
+import { maxEntries, packedFiles, readTar, type TarFile } from './tar-file.ts';
 
 /** A path that exists in a git checkout but cannot be supplied to a tool job. It blocks only the stacks that use it. */
 export interface Gap {

@@ -1,4 +1,4 @@
-import type { TarFile } from '../tar-file.ts';
+import type { TarFile } from './tar-file.ts';
 
 export interface Submodule {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
-import type { Gap } from '../../../shared/platform/checkout/checkout.ts';
+import type { ToolWork } from '../../model/iac/tool-work.ts';
+import type { Gap } from './checkout.ts';
 import { type Reference, referencesIn, withoutComments } from './references.ts';
 import { foldersUp, matchPaths, resolvePath, type SourceTree } from './tree.ts';
 

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { type Checkout, type Gap, nameGap } from '../../../shared/platform/checkout/checkout.ts';
-import { TarError, type TarFile } from '../../../shared/platform/tar-file.ts';
+import { type Checkout, type Gap, nameGap } from './checkout.ts';
+import { TarError, type TarFile } from './tar-file.ts';
 
 /** A checkout indexed by path, with `.` as the root. A gap is a path whose content is unavailable, such as a Git LFS pointer. */
 export interface SourceTree {
