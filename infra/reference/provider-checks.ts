@@ -30,7 +30,7 @@ export const adapterChecks: Readonly<Record<string, readonly [title: string, ver
   cloudflare: ['Cloudflare Pages', againstFake],
   launchdarkly: ['LaunchDarkly', againstFake],
   neon: ['Neon', againstDescription],
-  netlify: ['Netlify', againstFake],
+  netlify: ['Netlify', againstDescription],
   planetscale: ['PlanetScale', againstFake],
   pulumi: ['Pulumi', 'Recorded output of the real tool.'],
   supabase: ['Supabase', againstFake],
