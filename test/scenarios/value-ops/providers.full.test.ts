@@ -2,10 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { closed, flagTarget, netlifySecret, netlifyVariable, opened, pagesSecret, pagesVariable, planOf, usePlayer } from './fixture.ts';
 
 const play = usePlayer();
+/** For cases whose steps hold all the expectations. */
+const check = async (...given: Parameters<typeof play>): Promise<void> => void (await play(...given));
 const refused = (code: string, says: string): object => ({ open: 'feat', expect: { lines: { it: { code, says } }, writes: 0 } });
 
 it.each([netlifyVariable, pagesSecret])('$name reaches production only after approval', (op) =>
-  play(op, [
+  check(op, [
     { main: true, expect: { status: 'awaiting', writes: 0 } },
     { command: 'approve $digest', as: 'robin', expect: { status: 'complete', writes: 1 } },
   ]),
@@ -32,10 +34,10 @@ describe('netlify.env', () => {
   });
 
   it('refuses a variable that has one value for all contexts', () =>
-    play(op, [{ edit: [{ 'netlify.set': { key: 'URL', context: 'all', value: 'x' } }] }, refused('PROVIDER_CONFLICT', 'all deploy contexts')]));
+    check(op, [{ edit: [{ 'netlify.set': { key: 'URL', context: 'all', value: 'x' } }] }, refused('PROVIDER_CONFLICT', 'all deploy contexts')]));
 
   it.each(['main', 'ma*'])('refuses branch %s, which would reach production', (branch) =>
-    play(op, [refused('PARAM_INVALID', 'production branch')], { plan: planOf({ ...op.line(0), branch }) }),
+    check(op, [refused('PARAM_INVALID', 'production branch')], { plan: planOf({ ...op.line(0), branch }) }),
   );
 
   it.each([
@@ -43,7 +45,9 @@ describe('netlify.env', () => {
     ['error', { codes: ['EXTERNAL_FAILED'], clerk: [] }],
     ['skipped', { codes: ['BUILD_SKIPPED'], clerk: [] }],
   ])('resumes a waiting line when the deploy is %s', (outcome, expected) =>
-    play(op, [{ open: 'feat', expect: { lines: { cb: 'waiting' } } }, { edit: [{ 'netlify.finish': { outcome } }] }, { tick: 15, expect: expected }], { plan }),
+    check(op, [{ open: 'feat', expect: { lines: { cb: 'waiting' } } }, { edit: [{ 'netlify.finish': { outcome } }] }, { tick: 15, expect: expected }], {
+      plan,
+    }),
   );
 
   it('rebuilds its own Deploy Preview once after a write, even if the response is lost (P8)', async () => {
@@ -61,7 +65,7 @@ describe('cloudflare.pages_env', () => {
   const op = pagesSecret;
 
   it('lets pull requests share a secret only if they plan the same value', () =>
-    play(op, [
+    check(op, [
       opened,
       { open: 'same', expect: { status: 'complete', writes: 0 } },
       { open: 'other', plan: planOf(op.line(1)), expect: { lines: { it: { code: 'OWNED_BY_OTHER_SCOPE' } }, writes: 0 } },
@@ -94,7 +98,7 @@ describe('launchdarkly.flag_target', () => {
   });
 
   it('needs approval to write a production environment from a pull request (R1.27)', () =>
-    play(op, [
+    check(op, [
       { open: 'feat', plan: planIn('production', op.line(0)), expect: { status: 'awaiting', writes: 0 } },
       { command: 'approve $digest', as: 'robin', expect: { status: 'complete', writes: 1, lines: { it: { notes: { flag: '~is off' } } } } },
     ]));
@@ -102,19 +106,19 @@ describe('launchdarkly.flag_target', () => {
   it('needs one approval for a move and the line that uses its output', () => {
     const user = { id: 'next', adapter: 'launchdarkly', op: 'flag_target', flag: 'new-checkout', key: { from: 'it.variation_id' } };
     const approve = { command: 'approve $digest', as: 'robin', expect: { status: 'complete', questions: 1 } };
-    return play(
+    return check(
       op,
       [0, 1].flatMap((value) => [{ main: true, plan: planIn('production', op.line(value), user) }, approve]),
     );
   });
 
   it('refuses a critical environment that the plan does not call production', () =>
-    play(op, [refused('POLICY_DENIED', 'production: true')], { settings: { launchdarkly: { critical: ['test'] } } }));
+    check(op, [refused('POLICY_DENIED', 'production: true')], { settings: { launchdarkly: { critical: ['test'] } } }));
 
-  it('names an unknown environment', () => play(op, [refused('PROVIDER_NOT_FOUND', 'no environment qa')], { plan: planIn('qa', op.line(0)) }));
+  it('names an unknown environment', () => check(op, [refused('PROVIDER_NOT_FOUND', 'no environment qa')], { plan: planIn('qa', op.line(0)) }));
 
   it('explains an approval that LaunchDarkly requires', () =>
-    play(op, [{ open: 'feat', expect: { lines: { it: { code: 'PROVIDER_INVALID', says: 'requires approvals' } } } }], {
+    check(op, [{ open: 'feat', expect: { lines: { it: { code: 'PROVIDER_INVALID', says: 'requires approvals' } } } }], {
       settings: { launchdarkly: { requireApproval: ['test'] } },
     }));
 
