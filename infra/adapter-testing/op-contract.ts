@@ -20,6 +20,8 @@ export interface TrialWorld {
   answerNonsense(): void;
   /** Completes the provider's pending operations. */
   settle(): void;
+  /** For a provider that `settle` cannot hurry: waits before the next poll. */
+  wait?(seconds: number): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -38,7 +40,7 @@ export interface OpTrial {
   readonly world: () => Promise<TrialWorld>;
 }
 
-const maxRounds = 5;
+const maxRounds = 60;
 
 /** Registers the contract's tests for one op. */
 export function describeOpContract(trial: OpTrial): void {
@@ -188,7 +190,9 @@ export function describeOpContract(trial: OpTrial): void {
         const { outputs } = await harness.applyAll();
         const immediate = Object.entries(declared(trial)).filter(([, spec]) => spec.available === 'immediate');
         expect(Object.keys(outputs).sort()).toEqual(immediate.map(([name]) => name).sort());
-        expect((await harness.inspect()).reading.outputs).toEqual(outputs);
+        const isReadable = ([name]: [string, unknown]): boolean => !declared(trial)[name]?.once;
+        const readable = (all: object): object => Object.fromEntries(Object.entries(all).filter(isReadable));
+        expect(readable((await harness.inspect()).reading.outputs)).toEqual(readable(outputs));
       }));
 
     it('keys, ids, labels, identity and diffs contain no secrets or credentials', () =>
@@ -235,17 +239,20 @@ async function withHarness(trial: OpTrial, test: (harness: OpHarness) => void | 
 async function createHarness({ op, params: written, secrets = {} }: OpTrial, world: TrialWorld): Promise<OpHarness> {
   const call: OpCall = { ...world.call, identity: await op.identity(world.call) };
   const params = resolve(op.defaults(written, call.context), secrets);
-  const inspect = async () => {
-    const reading = await op.read(params, call);
+  const inspect = async (attempt = call) => {
+    const reading = await op.read(params, attempt);
     return { reading, changes: op.diff(params, reading, call.context) };
   };
   const applyAll = async (): Promise<Done> => {
+    let attempt = call;
     for (let round = 0; round < maxRounds; round++) {
-      const { reading, changes } = await inspect();
-      const applied = await op.apply(params, reading, changes, call);
+      const { reading, changes } = await inspect(attempt);
+      const applied = await op.apply(params, reading, changes, attempt);
       if (applied.done) return applied;
       expect(applied.seconds).toBeGreaterThanOrEqual(1);
       world.settle();
+      await world.wait?.(applied.seconds);
+      attempt = { ...call, begun: new Set(changes.filter(({ kind }) => kind === 'create').map(({ key }) => key)) };
     }
     throw new Error(`not done after ${maxRounds} rounds`);
   };

@@ -52,6 +52,10 @@ const variables: Readonly<Record<string, string>> = {
 /** Generation fails if an op is missing here or no longer exists. */
 const ops: Readonly<Record<string, string>> = {
   'cloudflare.pages_env': 'Variables and secrets of a Cloudflare Pages environment. See [Cloudflare Pages](../guides/cloudflare.md).',
+  'supabase.branch': 'A preview branch with its own database and API keys. See [Supabase](../guides/supabase.md).',
+  'supabase.auth_redirect': 'One URL in the redirect allow list of a project or branch. See [Supabase](../guides/supabase.md).',
+  'planetscale.branch': "A development branch with its parent's schema. See [PlanetScale](../guides/planetscale.md).",
+  'planetscale.password': 'A password and connection string for a branch. See [PlanetScale](../guides/planetscale.md).',
   'launchdarkly.flag_target': 'Serves one variation of a feature flag to one context key. See [LaunchDarkly](../guides/launchdarkly.md).',
   'netlify.env': 'Values of environment variables in one Netlify deploy context. See [Netlify](../guides/netlify.md).',
   'clerk.redirect_allow':

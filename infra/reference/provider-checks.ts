@@ -31,9 +31,9 @@ export const adapterChecks: Readonly<Record<string, readonly [title: string, ver
   launchdarkly: ['LaunchDarkly', againstFake],
   neon: ['Neon', againstDescription],
   netlify: ['Netlify', againstDescription],
-  planetscale: ['PlanetScale', againstFake],
+  planetscale: ['PlanetScale', againstDescription],
   pulumi: ['Pulumi', 'Recorded output of the real tool.'],
-  supabase: ['Supabase', againstFake],
+  supabase: ['Supabase', againstDescription],
   terraform: ['Terraform, OpenTofu', 'Runs of the real Terraform, and recorded output of both tools.'],
   vercel: ['Vercel', 'Op contract suite, with traffic validated against the schemas of `@vercel/sdk`.'],
 };

@@ -10,9 +10,11 @@ import { neonError } from './neon/errors.ts';
 import { neonRoutes } from './neon/routes.ts';
 import { netlifyError } from './netlify/errors.ts';
 import { netlifyRoutes } from './netlify/routes.ts';
+import { planetScaleError, planetScaleRoutes, refusePlanetScale } from './planetscale/routes.ts';
 import { restError } from './rest/routes.ts';
 import { refuseSlack, slackRefusal, slackRoutes } from './slack/routes.ts';
 import type { SimContext } from './state/world.ts';
+import { supabaseError, supabaseRoutes } from './supabase/routes.ts';
 import { vercelError } from './vercel/errors.ts';
 import { vercelRoutes } from './vercel/routes.ts';
 import type { SimRequest, SimResponse } from './wire/message.ts';
@@ -56,6 +58,8 @@ export const providerDefinitions: Readonly<Record<Provider, ProviderDefinition>>
     refuse: unlessBearer(() => cloudflareError(403, 'Authentication error', 10_000)),
   },
   launchdarkly: { prefix: '/api/v2', routes: launchDarklyRoutes, error: launchDarklyError, refuse: refuseLaunchDarkly },
+  supabase: { prefix: '/v1', routes: supabaseRoutes, error: supabaseError, refuse: unlessBearer(() => supabaseError(401, 'Unauthorized')) },
+  planetscale: { prefix: '/v1', routes: planetScaleRoutes, error: planetScaleError, refuse: refusePlanetScale },
   github: {
     prefix: '',
     routes: githubRoutes,

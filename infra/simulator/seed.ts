@@ -1,9 +1,11 @@
 import { demoCloudflare } from './cloudflare/state.ts';
 import { demoLaunchDarkly } from './launchdarkly/state.ts';
 import { demoNetlify } from './netlify/state.ts';
+import { demoPlanetScale } from './planetscale/state.ts';
 import { emptyRest } from './rest/state.ts';
 import { demoSlack } from './slack/state.ts';
 import type { SimState } from './state/world.ts';
+import { demoSupabase } from './supabase/state.ts';
 
 /** The names and numbers that a seeded cloud has, for plans and tests to refer to. */
 export const demo = {
@@ -118,6 +120,8 @@ export function demoSeed(): SimState {
     launchdarkly: demoLaunchDarkly(),
     cloudflare: demoCloudflare(),
     netlify: demoNetlify(),
+    supabase: demoSupabase(),
+    planetscale: demoPlanetScale(),
     rest: emptyRest(),
     slack: demoSlack(),
   };

@@ -10,7 +10,20 @@ describe('the registry', () => {
   });
 
   it('lists adapters and ops for error messages', () => {
-    expect(registry.adapters()).toEqual(['clerk', 'cloudflare', 'http', 'launchdarkly', 'manual', 'neon', 'netlify', 'pulumi', 'terraform', 'vercel']);
+    expect(registry.adapters()).toEqual([
+      'clerk',
+      'cloudflare',
+      'http',
+      'launchdarkly',
+      'manual',
+      'neon',
+      'netlify',
+      'planetscale',
+      'pulumi',
+      'supabase',
+      'terraform',
+      'vercel',
+    ]);
     expect(registry.ops('vercel')).toEqual(['deploy', 'env', 'promote']);
     expect(registry.ops('unknown')).toEqual([]);
   });

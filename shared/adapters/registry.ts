@@ -9,7 +9,11 @@ import { flagTarget } from './launchdarkly/flag-target.ts';
 import { step } from './manual/step.ts';
 import { branch } from './neon/branch.ts';
 import { netlifyEnv } from './netlify/env.ts';
+import { planetscaleBranch } from './planetscale/branch.ts';
+import { planetscalePassword } from './planetscale/password.ts';
 import { stack } from './pulumi/stack.ts';
+import { authRedirect } from './supabase/auth-redirect.ts';
+import { supabaseBranch } from './supabase/branch.ts';
 import { root } from './terraform/root.ts';
 import { deploy } from './vercel/deploy.ts';
 import { env } from './vercel/env.ts';
@@ -40,6 +44,10 @@ export const registry: OpRegistry = createRegistry([
   netlifyEnv,
   pagesEnv,
   flagTarget,
+  supabaseBranch,
+  authRedirect,
+  planetscaleBranch,
+  planetscalePassword,
   resource,
   listItem,
   action as Op,

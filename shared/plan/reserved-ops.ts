@@ -4,8 +4,6 @@ export const reservedOps: Readonly<Record<string, readonly string[]>> = {
   cloud_run: ['revision'],
   digitalocean: ['app'],
   xata: ['branch'],
-  planetscale: ['branch', 'password'],
-  supabase: ['branch', 'auth_redirect'],
 };
 
 export const isReservedAdapter = (adapter: string): boolean => Object.hasOwn(reservedOps, adapter);

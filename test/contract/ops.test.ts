@@ -3,8 +3,10 @@ import { adapters } from '../../adapters.ts';
 import { describeOpContract, type OpTrial } from '../../infra/adapter-testing/op-contract.ts';
 import { demoPages } from '../../infra/simulator/cloudflare/state.ts';
 import { demoFlags } from '../../infra/simulator/launchdarkly/state.ts';
+import { demoDatabase } from '../../infra/simulator/planetscale/state.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
+import { demoSupabaseProject } from '../../infra/simulator/supabase/state.ts';
 import { registry } from '../../shared/adapters/registry.ts';
 import type { Params, ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Op } from '../../shared/model/op/op.ts';
@@ -122,6 +124,10 @@ const candidates: readonly Candidate[] = [
     secrets: { 'env://NOTE': 'correct-horse-battery' },
   },
   { adapter: 'launchdarkly', op: 'flag_target', provider: demoFlags, params: { flag: 'new-checkout', context_kind: 'url', key: 'https://pr-7.acme.example' } },
+  { adapter: 'supabase', op: 'branch', provider: { project: demoSupabaseProject }, params: {} },
+  { adapter: 'supabase', op: 'auth_redirect', provider: { project: demoSupabaseProject }, params: { url: 'https://pr-7.acme.example/**' } },
+  { adapter: 'planetscale', op: 'branch', provider: demoDatabase, params: { parent: 'main' } },
+  { adapter: 'planetscale', op: 'password', provider: demoDatabase, params: { branch: 'main', name: 'app/pr-7' } },
   { adapter: 'clerk', op: 'redirect_allow', provider: {}, params: { url: 'https://pr-7.acme.example/sso-callback' } },
 ];
 

@@ -34,6 +34,7 @@ export async function simWorld(
     loseNextAnswer: () => void sim.control.rule({ drop: true }),
     answerNonsense: () => void sim.control.rule({ nonsense: 'html' }),
     settle: () => {
+      sim.control.set({ supabase: { provisionMs: 0 }, planetscale: { provisionMs: 0 } });
       if (sim.state().vercel.projects.some((project) => project.deployments.length > 0)) sim.control.edit('vercel.finish', { sha: context.sha });
     },
     stop: () => sim.stop(),

@@ -4,11 +4,13 @@ import type { ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 import { type AwsTarget, emulatorAt } from '../contract/aws-target.ts';
 
-export type ProviderName = 'neon' | 'vercel' | 'clerk' | 'netlify' | 'cloudflare' | 'launchdarkly';
+export type ProviderName = 'neon' | 'vercel' | 'clerk' | 'netlify' | 'cloudflare' | 'launchdarkly' | 'supabase' | 'planetscale';
 
 export interface ProviderAccount {
   readonly adapter: ProviderName;
   readonly credential: string;
+  /** Further credentials, by variable. */
+  readonly others?: Readonly<Record<string, string>>;
   readonly provider: ProviderBlock;
   /** Replaces the provider's own API address. */
   readonly url: string | undefined;
@@ -32,6 +34,8 @@ export function accountsOf(variables: Environment): Accounts {
     accountOf(variables, 'netlify', 'env', 'NETLIFY_AUTH_TOKEN', ['site']),
     accountOf(variables, 'cloudflare', 'pages_env', 'CLOUDFLARE_API_TOKEN', ['account', 'project']),
     launchDarklyOf(variables),
+    accountOf(variables, 'supabase', '*', 'SUPABASE_ACCESS_TOKEN', ['project']),
+    planetScaleOf(variables),
   ];
   const noRole = typeof aws !== 'string' && !aws.roleArn ? ['Step Functions: set LOCKKEEPER_LIVE_SFN_ROLE_ARN'] : [];
   return {
@@ -74,6 +78,13 @@ function accountOf(variables: Environment, adapter: ProviderName, op: string, to
 function launchDarklyOf(variables: Environment): ProviderAccount | string {
   const account = accountOf(variables, 'launchdarkly', 'flag_target', 'LAUNCHDARKLY_ACCESS_TOKEN', ['project', 'environment']);
   return typeof account !== 'string' && isProduction(account.provider) ? 'launchdarkly.flag_target: use a test environment, not production' : account;
+}
+
+function planetScaleOf(variables: Environment): ProviderAccount | string {
+  const { PLANETSCALE_SERVICE_TOKEN_ID = '' } = variables;
+  const account = accountOf(variables, 'planetscale', '*', 'PLANETSCALE_SERVICE_TOKEN', ['organization', 'database']);
+  if (typeof account === 'string') return account;
+  return lacking('planetscale.*', variables, ['PLANETSCALE_SERVICE_TOKEN_ID']) ?? { ...account, others: { PLANETSCALE_SERVICE_TOKEN_ID } };
 }
 
 function vercelOf(variables: Environment): ProviderAccount | string {

@@ -2,8 +2,10 @@ import { apiUrls } from '../../infra/simulator/api-urls.ts';
 import { demoPages } from '../../infra/simulator/cloudflare/state.ts';
 import { demoFlags } from '../../infra/simulator/launchdarkly/state.ts';
 import { demoSite } from '../../infra/simulator/netlify/state.ts';
+import { demoDatabase } from '../../infra/simulator/planetscale/state.ts';
 import { demo } from '../../infra/simulator/seed.ts';
 import type { Sim } from '../../infra/simulator/sim.ts';
+import { demoSupabaseProject } from '../../infra/simulator/supabase/state.ts';
 import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 
 /** The variables that make the fake providers the accounts under test. */
@@ -23,4 +25,10 @@ export const fakeVariables = ({ urls }: Sim): Environment => ({
   LAUNCHDARKLY_ACCESS_TOKEN: 'fake-launchdarkly-token',
   LOCKKEEPER_LIVE_LAUNCHDARKLY_PROJECT: demoFlags.project,
   LOCKKEEPER_LIVE_LAUNCHDARKLY_ENVIRONMENT: demoFlags.environment,
+  SUPABASE_ACCESS_TOKEN: 'fake-supabase-token',
+  LOCKKEEPER_LIVE_SUPABASE_PROJECT: demoSupabaseProject,
+  PLANETSCALE_SERVICE_TOKEN_ID: 'fake-planetscale-id',
+  PLANETSCALE_SERVICE_TOKEN: 'fake-planetscale-token',
+  LOCKKEEPER_LIVE_PLANETSCALE_ORGANIZATION: demoDatabase.organization,
+  LOCKKEEPER_LIVE_PLANETSCALE_DATABASE: demoDatabase.database,
 });

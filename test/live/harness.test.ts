@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ListQueuesCommand } from '@aws-sdk/client-sqs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { context, resolve } from '../../infra/adapter-testing/op-contract.ts';
+import { context, type OpTrial, resolve } from '../../infra/adapter-testing/op-contract.ts';
 import { startSim } from '../../infra/simulator/sim.ts';
 import { sqs } from '../../shared/platform/aws/aws-clients.ts';
 import { emulatorAt } from '../contract/aws-target.ts';
@@ -12,7 +12,7 @@ import { queuesAt } from '../contract/queues-at.ts';
 import { scriptedEndpoint } from '../contract/scripted-endpoint.ts';
 import { accountsOf, type ProviderAccount } from './accounts.ts';
 import { fakeVariables } from './fakes.ts';
-import { liveTrial } from './provider-trial.ts';
+import { liveTrials } from './provider-trial.ts';
 
 const keys = { AWS_ACCESS_KEY_ID: 'canary-id', AWS_SECRET_ACCESS_KEY: 'canary-key', AWS_REGION: 'eu-west-1' };
 
@@ -76,8 +76,7 @@ describe('cleaning up', () => {
   });
 
   /** Creates a trial's resources and drops the response. */
-  async function create(account: ProviderAccount) {
-    const { op, world, secrets, ...trial } = liveTrial(account);
+  async function create({ op, world, secrets, ...trial }: OpTrial) {
     const connection = await world();
     const call = { ...connection.call, identity: await op.identity(connection.call) };
     const params = resolve(op.defaults(trial.params, context), secrets);
@@ -87,15 +86,18 @@ describe('cleaning up', () => {
     return { stop: connection.stop, exists: async () => (await op.read(params, call)).resources.length > 0 };
   }
 
-  test.each(['neon', 'vercel', 'clerk', 'netlify', 'cloudflare', 'launchdarkly'])(
+  test.each(['neon', 'vercel', 'clerk', 'netlify', 'cloudflare', 'launchdarkly', 'supabase', 'planetscale'])(
     '%s: a create with a lost response is removed, and resources of other runs stay',
     async (name) => {
       const sim = await startSim();
       onTestFinished(() => sim.stop());
       const account = accountsOf(fakeVariables(sim)).providers.find(({ adapter }) => adapter === name) as ProviderAccount;
-      const [ours, theirs] = [await create(account), await create(account)];
-      await ours.stop();
-      expect([await ours.exists(), await theirs.exists()]).toEqual([false, true]);
+      const [ours, theirs] = [liveTrials(account), liveTrials(account)];
+      for (const [index, trial] of ours.entries()) {
+        const [removed, kept] = [await create(trial), await create(theirs[index] as OpTrial)];
+        await removed.stop();
+        expect([await removed.exists(), await kept.exists()]).toEqual([false, true]);
+      }
     },
   );
 });

@@ -17,24 +17,36 @@ function variablesFor(name: string): Params {
   return { [`${prefix}_SECRET`]: { secret: 'env://SECRET' }, [`${prefix}_LEVEL`]: 3 };
 }
 
-const lines: Readonly<Record<ProviderName, { readonly op: string; params(name: string): Params }>> = {
-  neon: { op: 'branch', params: (name) => ({ name }) },
+/** Each op's parameters for a unique name. */
+const lines: Readonly<Record<ProviderName, Record<string, (name: string) => Params>>> = {
+  neon: { branch: (name) => ({ name }) },
   // For every branch, so that the project needs no connected repository.
-  vercel: { op: 'env', params: (name) => ({ branch: '*', values: variablesFor(name) }) },
-  netlify: { op: 'env', params: (name) => ({ branch: name, values: variablesFor(name) }) },
-  cloudflare: { op: 'pages_env', params: (name) => ({ vars: variablesFor(name) }) },
-  launchdarkly: { op: 'flag_target', params: (key) => ({ flag: 'lockkeeper-test', key }) },
-  clerk: { op: 'redirect_allow', params: (name) => ({ url: `https://${name}.example.com/sso-callback` }) },
+  vercel: { env: (name) => ({ branch: '*', values: variablesFor(name) }) },
+  netlify: { env: (name) => ({ branch: name, values: variablesFor(name) }) },
+  cloudflare: { pages_env: (name) => ({ vars: variablesFor(name) }) },
+  launchdarkly: { flag_target: (key) => ({ flag: 'lockkeeper-test', key }) },
+  supabase: { branch: (name) => ({ name }), auth_redirect: (name) => ({ url: `https://${name}.example.com/**` }) },
+  planetscale: { branch: (name) => ({ name }), password: (name) => ({ name, branch: 'main', role: 'reader' }) },
+  clerk: { redirect_allow: (name) => ({ url: `https://${name}.example.com/sso-callback` }) },
 };
 
-export function liveTrial(account: ProviderAccount): OpTrial {
-  const line = lines[account.adapter];
-  const op = registry.find(account.adapter, line.op) as Op;
-  const params = line.params(uniqueName());
-  return { op, params, secrets, credential: account.credential, destroy: 'removes', secondCreate: 'refused', world: async () => connect(op, params, account) };
+export function liveTrials(account: ProviderAccount): OpTrial[] {
+  return Object.entries(lines[account.adapter]).map(([name, paramsFor]) => {
+    const op = registry.find(account.adapter, name) as Op;
+    const params = paramsFor(uniqueName());
+    return {
+      op,
+      params,
+      secrets,
+      credential: account.credential,
+      destroy: 'removes',
+      secondCreate: 'refused',
+      world: async () => connect(op, params, account),
+    };
+  });
 }
 
-function connect(op: Op, params: Params, { credential, provider, url }: ProviderAccount): TrialWorld {
+function connect(op: Op, params: Params, { credential, others, provider, url }: ProviderAccount): TrialWorld {
   const requests: string[] = [];
   let fault: 'lost' | 'nonsense' | undefined;
 
@@ -55,7 +67,7 @@ function connect(op: Op, params: Params, { credential, provider, url }: Provider
     timeoutMs: patience.timeout,
     fetch: send,
   });
-  const credentials = Object.fromEntries(op.credentials.map(({ variable }) => [variable, credential]));
+  const credentials = Object.fromEntries(op.credentials.map(({ variable }) => [variable, others?.[variable] ?? credential]));
   const call = bind(op, { line: 'live', credentials, provider, context, guard: { beforeWrite: () => {} } });
   const writes = (): number => requests.filter((request) => !request.startsWith('GET ')).length;
 
@@ -70,6 +82,7 @@ function connect(op: Op, params: Params, { credential, provider, url }: Provider
       fault = 'nonsense';
     },
     settle: () => {},
+    wait: (seconds) => systemClock.sleep(seconds * 1000),
     // Reading by the unique name finds a resource whose create response was lost, and never another run's resources.
     async stop() {
       fault = undefined;

@@ -1,8 +1,8 @@
 import { inject, test } from 'vitest';
 import { describeOpContract } from '../../infra/adapter-testing/op-contract.ts';
-import { liveTrial } from './provider-trial.ts';
+import { liveTrials } from './provider-trial.ts';
 
 const { providers } = inject('accounts');
 
-for (const account of providers) describeOpContract(liveTrial(account));
+for (const trial of providers.flatMap(liveTrials)) describeOpContract(trial);
 if (providers.length === 0) test('the provider contracts', ({ skip }) => skip('no provider account is configured'));

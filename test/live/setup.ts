@@ -12,6 +12,7 @@ declare module 'vitest' {
 /** Chooses the accounts once, before any test file can change the environment, and reports the choice after the run. */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const sim = process.env['LOCKKEEPER_LIVE_FAKES'] ? await startSim() : undefined;
+  sim?.control.set({ supabase: { provisionMs: 0, unlimited: true }, planetscale: { provisionMs: 0 } });
   const accounts = accountsOf(sim ? { ...fakeVariables(sim), AWS_ENDPOINT_URL: process.env['AWS_ENDPOINT_URL'] } : process.env);
   project.provide('accounts', accounts);
   return async () => {

@@ -142,6 +142,24 @@ describe('init without a plan file', () => {
     expect(render(await start())).toContain('? Cloudflare Workers: wrangler.toml. No built-in adapter supports this provider. Use `http.resource`');
   });
 
+  it('wires the variables of a linked Supabase project to its branch', async () => {
+    write('vercel.json', '{}');
+    write('supabase/.temp/project-ref', 'abcdefghijklmnopqrst\n');
+    write('.env.example', 'VITE_SUPABASE_URL=\nVITE_SUPABASE_ANON_KEY=\nVITE_SUPABASE_SECRET_KEY=\n');
+    await start();
+    expect(read()).toContain('project: abcdefghijklmnopqrst');
+    expect(read()).toContain('VITE_SUPABASE_ANON_KEY: { from: supabase.publishable_key }');
+    expect(read()).not.toContain('supabase.secret_key');
+  });
+
+  it('reads the PlanetScale database from .pscale.yml and wires its password', async () => {
+    write('netlify.toml', '');
+    write('.pscale.yml', 'org: acme\r\ndatabase: "shop"\r\nbranch: dev\r\n');
+    await start();
+    expect(read()).toContain('organization: acme\n    database: shop');
+    expect(read()).toContain('DATABASE_URL: { from: db-password.connection_string }');
+  });
+
   it('wires a Netlify site to the database, and lists the LaunchDarkly keys to fill in', async () => {
     write('.netlify/state.json', '{"siteId":"site-1234"}');
     write('package.json', JSON.stringify({ dependencies: { '@netlify/neon': '1', '@clerk/nextjs': '1', '@launchdarkly/node-server-sdk': '1' } }));

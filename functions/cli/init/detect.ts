@@ -4,7 +4,7 @@ import { isPlainMap } from '../../../shared/errors/quoted.ts';
 import { wranglerFiles, wranglerSettings } from './wrangler.ts';
 
 /** A provider that a starter plan has lines for. */
-export type KnownProvider = 'neon' | 'vercel' | 'clerk' | 'netlify' | 'cloudflare' | 'launchdarkly';
+export type KnownProvider = 'neon' | 'vercel' | 'clerk' | 'netlify' | 'cloudflare' | 'launchdarkly' | 'supabase' | 'planetscale';
 
 /** The providers detected in a repository. Contains no variable values. */
 export interface Detected {
@@ -12,7 +12,18 @@ export interface Detected {
   /** Providers without a built-in adapter. */
   readonly unsupported: readonly { readonly name: string; readonly evidence: readonly string[]; readonly pointer: string }[];
   /** Ids from the providers' own CLI configuration files. */
-  readonly ids: { readonly [name in 'vercelProject' | 'vercelTeam' | 'neonProject' | 'netlifySite' | 'cloudflareAccount' | 'cloudflareProject']?: string };
+  readonly ids: {
+    readonly [name in
+      | 'vercelProject'
+      | 'vercelTeam'
+      | 'neonProject'
+      | 'netlifySite'
+      | 'cloudflareAccount'
+      | 'cloudflareProject'
+      | 'supabaseProject'
+      | 'planetscaleOrganization'
+      | 'planetscaleDatabase']?: string;
+  };
   /** Variable names from files such as `.env.example`, which are safe to show. */
   readonly variables: readonly string[];
 }
@@ -24,6 +35,9 @@ interface ProviderSignature {
   readonly files: readonly string[];
   readonly variables: readonly string[];
 }
+
+/** Written by `supabase link`. The `project_id` in config.toml is only a local name. */
+const supabaseLink = 'supabase/.temp/project-ref';
 
 const known: Readonly<Record<KnownProvider, ProviderSignature>> = {
   neon: {
@@ -47,12 +61,19 @@ const known: Readonly<Record<KnownProvider, ProviderSignature>> = {
   },
   cloudflare: { name: 'Cloudflare', packages: /^wrangler$|^@cloudflare\//, files: wranglerFiles, variables: ['CLOUDFLARE_API_TOKEN'] },
   launchdarkly: { name: 'LaunchDarkly', packages: /launchdarkly/, files: [], variables: ['LAUNCHDARKLY_SDK_KEY', 'LAUNCHDARKLY_ACCESS_TOKEN'] },
+  supabase: {
+    name: 'Supabase',
+    packages: /^@supabase\/|^supabase$/,
+    files: ['supabase/config.toml', supabaseLink],
+    variables: ['SUPABASE_ACCESS_TOKEN', 'SUPABASE_SERVICE_ROLE_KEY', 'SUPABASE_URL', 'NEXT_PUBLIC_SUPABASE_URL', 'VITE_SUPABASE_URL'],
+  },
+  planetscale: {
+    name: 'PlanetScale',
+    packages: /^@planetscale\/|^@prisma\/adapter-planetscale$/,
+    files: ['.pscale.yml'],
+    variables: ['PLANETSCALE_SERVICE_TOKEN', 'PLANETSCALE_SERVICE_TOKEN_ID'],
+  },
 };
-
-const others: readonly ProviderSignature[] = [
-  { name: 'Supabase', packages: /^@supabase\/|^supabase$/, files: ['supabase/config.toml'], variables: ['SUPABASE_ACCESS_TOKEN', 'SUPABASE_SERVICE_ROLE_KEY'] },
-  { name: 'PlanetScale', packages: /^@planetscale\//, files: [], variables: ['PLANETSCALE_SERVICE_TOKEN'] },
-];
 
 const pointer = 'No built-in adapter supports this provider. Use `http.resource` or `http.list_item` for its JSON API, or write an adapter.';
 
@@ -72,8 +93,9 @@ export function detect(folder: string): Detected {
   const wrangler = wranglerSettings(wranglerFiles.map(read).find(Boolean) ?? '');
   const isWorker = 'main' in wrangler && !('pages_build_output_dir' in wrangler);
   const workers = isWorker ? [{ ...known.cloudflare, name: 'Cloudflare Workers' }] : [];
-  const unsupported = [...others, ...workers].map((sign) => ({ name: sign.name, evidence: evidence(sign), pointer }));
+  const unsupported = workers.map((sign) => ({ name: sign.name, evidence: evidence(sign), pointer }));
   const vercel = jsonOf(read('.vercel/project.json'));
+  const pscale = Object.fromEntries([...(read('.pscale.yml') ?? '').matchAll(/^(org|database): *["']?([\w-]+)/gm)].map(([, key, text]) => [key, text]));
   const neon = jsonOf(read('.neon'));
   return {
     found: found.filter((one) => one.evidence.length > 0 && !(isWorker && one.id === 'cloudflare')),
@@ -85,6 +107,9 @@ export function detect(folder: string): Detected {
       ...idIn(jsonOf(read('.netlify/state.json')), 'siteId', 'netlifySite'),
       ...idIn(wrangler, 'account_id', 'cloudflareAccount'),
       ...idIn(wrangler, 'name', 'cloudflareProject'),
+      ...idIn({ ref: read(supabaseLink)?.trim() }, 'ref', 'supabaseProject'),
+      ...idIn(pscale, 'org', 'planetscaleOrganization'),
+      ...idIn(pscale, 'database', 'planetscaleDatabase'),
     },
     variables: dotenv.filter((path) => /\.(example|sample|template)$/.test(path)).flatMap((path) => exampleNames(read(path))),
   };

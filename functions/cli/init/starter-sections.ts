@@ -10,6 +10,8 @@ interface Setting {
 export interface SectionInput {
   /** Id for a line of environment variables. */
   readonly envId: string;
+  /** The plan has a line `env` with a `preview_url` output. */
+  readonly hasPreviewUrl: boolean;
   /** The `values` of a preview, wired to the database line if there is one. */
   readonly values: readonly string[];
 }
@@ -30,9 +32,41 @@ const previewLine = (id: string, adapter: string, op: string): string[] => [
   '    environments: [preview]',
 ];
 
+const supabaseRedirect = [
+  '',
+  '  # Lets users sign in on the preview.',
+  ...previewLine('auth-redirect', 'supabase', 'auth_redirect'),
+  '    project: { from: supabase.project_ref }',
+  `    url: "\${lines.env.preview_url}/**"`,
+];
+
 const flagPlaceholder = 'fill-in-the-flag-key';
 
 export const starterSections: readonly StarterSection[] = [
+  {
+    id: 'supabase',
+    settings: [{ key: 'project', detected: 'supabaseProject', hint: 'Use the project ref. If you run `supabase link` first, init detects it.' }],
+    rows: ({ hasPreviewUrl }) => [
+      '  # One Supabase branch per pull request, deleted when it closes. Branches need a paid plan.',
+      ...previewLine('supabase', 'supabase', 'branch'),
+      ...(hasPreviewUrl ? supabaseRedirect : []),
+    ],
+  },
+  {
+    id: 'planetscale',
+    settings: [
+      { key: 'organization', detected: 'planetscaleOrganization', hint: '`pscale org list` shows the organization name.' },
+      { key: 'database', detected: 'planetscaleDatabase', hint: '`pscale database list` shows the database name.' },
+    ],
+    rows: () => [
+      '  # One PlanetScale branch and password per pull request, deleted when it closes.',
+      ...previewLine('planetscale', 'planetscale', 'branch'),
+      '',
+      ...previewLine('db-password', 'planetscale', 'password'),
+      '    branch: { from: planetscale.name }',
+      '    # connection_params: sslaccept=strict # for Prisma',
+    ],
+  },
   {
     id: 'netlify',
     settings: [{ key: 'site', detected: 'netlifySite', hint: 'Use the project ID. If you run `netlify link` first, init detects it.' }],

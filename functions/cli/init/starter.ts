@@ -1,3 +1,4 @@
+import { databaseVariables } from './database-variables.ts';
 import type { Detected, KnownProvider } from './detect.ts';
 import { scalarText } from './line-text.ts';
 import { type SectionInput, starterSections } from './starter-sections.ts';
@@ -16,7 +17,8 @@ const placeholders = { neon: 'fill-in-the-neon-project-id', vercel: 'fill-in-the
 const maxSuggestedVariables = 20;
 
 /** Variables that belong to Lockkeeper or a provider's tooling rather than to the application. */
-const toolingVariables = /^(NEON_|VERCEL_|NETLIFY_|LAUNCHDARKLY_ACCESS_TOKEN$|CLOUDFLARE_API_TOKEN$|LOCKKEEPER_|NODE_ENV$|PORT$|CI$)/;
+const toolingVariables =
+  /^(NEON_|VERCEL_|NETLIFY_|PLANETSCALE_|SUPABASE_ACCESS_TOKEN$|LAUNCHDARKLY_ACCESS_TOKEN$|CLOUDFLARE_API_TOKEN$|LOCKKEEPER_|NODE_ENV$|PORT$|CI$)/;
 
 /** Generates a plan file for the detected providers. It is valid even with its placeholders. */
 export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 'ids' | 'variables'>, stackRows: readonly string[] = []): Starter {
@@ -35,7 +37,8 @@ export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 
   const neon = has('neon');
   // A plan needs a line, and an application with Clerk needs its keys as variables.
   const vercel = has('vercel') || (has('clerk') && !has('netlify') && !has('cloudflare'));
-  const sections = renderSections(has, ids, { envId: vercel ? 'netlify-env' : 'env', values: valueRows(neon, variables) });
+  const values = valueRows(databaseVariables(has, variables), variables);
+  const sections = renderSections(has, ids, { envId: vercel ? 'netlify-env' : 'env', values, hasPreviewUrl: vercel || has('netlify') });
   const why = found.map(({ name, evidence }) => `${name} (${evidence[0] ?? ''})`).join(', ');
   const text = [
     '# The resources that each release needs. Check this file with `lockkeeper validate`; try it with `lockkeeper apply --sim`.',
@@ -53,7 +56,7 @@ export function starterPlan({ found, ids, variables }: Pick<Detected, 'found' | 
     '',
     'changes:',
     ...(neon ? databaseLine : []),
-    ...(vercel ? [...(neon ? [''] : []), ...vercelLine, ...valueRows(neon, variables)] : []),
+    ...(vercel ? [...(neon ? [''] : []), ...vercelLine, ...values] : []),
     ...(vercel ? ['', ...promoteLine] : []),
     ...sections.rows,
     ...(found.some(({ evidence }) => evidence.some((text) => /@clerk\/(clerk-)?expo/.test(text))) ? ['', ...nativeRedirectLine] : []),
@@ -112,14 +115,6 @@ const promoteLine = [
   '  # - { id: release, adapter: vercel, op: promote, environments: [production] }',
 ];
 
-/** Maps common connection string variables to Neon branch outputs. As secrets, they would point every preview at one shared database. */
-function branchOutput(name: string): string | undefined {
-  if (/^(DIRECT_URL|DIRECT_DATABASE_URL|DATABASE_DIRECT_URL|(DATABASE|POSTGRES)_URL_(DIRECT|UNPOOLED|NON_POOLING))$/.test(name))
-    return 'direct_connection_string';
-  if (/^(POSTGRES_URL|POSTGRES_PRISMA_URL|DATABASE_URL_POOLED)$/.test(name)) return 'pooled_connection_string';
-  return name === 'DATABASE_URL' ? 'connection_string' : undefined;
-}
-
 const vercelLine = [
   '  # Environment variables for each preview. Secrets are referenced here and resolved when a run starts.',
   '  - id: env',
@@ -129,13 +124,13 @@ const vercelLine = [
   '    sensitive: true # Vercel never shows these values again; a list of names limits it to those',
 ];
 
-function valueRows(neon: boolean, variables: readonly string[]): string[] {
-  const databaseVariables = [...new Set(['DATABASE_URL', ...variables])].filter(branchOutput);
-  const proposed = variables.filter((name) => !toolingVariables.test(name) && !(neon && databaseVariables.includes(name))).slice(0, maxSuggestedVariables);
+function valueRows(wired: ReadonlyMap<string, string>, variables: readonly string[]): string[] {
+  const proposed = variables.filter((name) => !toolingVariables.test(name) && !wired.has(name)).slice(0, maxSuggestedVariables);
   return [
-    ...(neon ? ['    values:', ...databaseVariables.map((name) => `      ${name}: { from: db.${branchOutput(name)} }`)] : ['    # values:']),
+    wired.size > 0 ? '    values:' : '    # values:',
+    ...[...wired].map(([name, output]) => `      ${name}: { from: ${output} }`),
     ...proposed.map((name) => `      # ${name}: { secret: env://${name} }`),
-    ...(neon || proposed.length > 0 ? [] : ['    #   NAME: { secret: env://NAME }']),
+    ...(wired.size > 0 || proposed.length > 0 ? [] : ['    #   NAME: { secret: env://NAME }']),
   ];
 }
 

@@ -5,7 +5,9 @@ import { githubEdits } from '../github/edits.ts';
 import { launchDarklyEdits } from '../launchdarkly/edits.ts';
 import { neonEdits } from '../neon/edits.ts';
 import { netlifyEdits } from '../netlify/edits.ts';
+import { planetScaleEdits } from '../planetscale/edits.ts';
 import { restEdits } from '../rest/edits.ts';
+import { supabaseEdits } from '../supabase/edits.ts';
 import { vercelEdits } from '../vercel/edits.ts';
 
 export const edits = {
@@ -15,6 +17,8 @@ export const edits = {
   ...netlifyEdits,
   ...cloudflareEdits,
   ...launchDarklyEdits,
+  ...supabaseEdits,
+  ...planetScaleEdits,
   ...githubEdits,
   ...restEdits,
 } as const;

@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { buildOutcomes } from '../netlify/state.ts';
 import type { SimState } from '../state/world.ts';
+import { branchOutcomes } from '../supabase/state.ts';
 
 const pageSize = z.int().min(1).optional();
+const provisionMs = z.number().min(0).optional();
 const unknownProjects = z.enum(['refuse', 'make']).optional();
 
 /** Provider behavior settings. Omitted keys are unchanged. */
@@ -30,6 +32,8 @@ export const settingsSchema = z.strictObject({
   netlify: z.strictObject({ unknownProjects, outcome: z.enum(buildOutcomes).optional(), outcomeMs: z.number().min(0).optional() }).optional(),
   cloudflare: z.strictObject({ unknownProjects }).optional(),
   launchdarkly: z.strictObject({ unknownProjects, critical: z.array(z.string()).optional(), requireApproval: z.array(z.string()).optional() }).optional(),
+  supabase: z.strictObject({ unknownProjects, provisionMs, outcome: z.enum(branchOutcomes).optional(), unlimited: z.boolean().optional() }).optional(),
+  planetscale: z.strictObject({ unknownProjects, provisionMs, pageSize }).optional(),
   github: z.strictObject({ pageSize }).optional(),
   rest: z
     .strictObject({

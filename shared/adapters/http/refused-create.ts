@@ -9,3 +9,13 @@ export async function refusedAsExisting<T>(create: Promise<T>): Promise<T> {
     throw new LockkeeperError({ ...thrown.problem, details: { ...thrown.problem.details, exists: true } }, { cause: thrown });
   }
 }
+
+/** Like {@link refusedAsExisting}, for APIs whose duplicate error looks like any other rejection. `exists` checks the live state. */
+export async function refusedIfExists<T>(create: Promise<T>, exists: () => Promise<boolean>): Promise<T> {
+  try {
+    return await create;
+  } catch (thrown) {
+    if (!(thrown instanceof LockkeeperError) || !['PROVIDER_INVALID', 'PROVIDER_CONFLICT'].includes(thrown.code) || !(await exists())) throw thrown;
+    throw new LockkeeperError({ ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } }, { cause: thrown });
+  }
+}

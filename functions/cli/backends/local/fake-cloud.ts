@@ -12,6 +12,8 @@ export async function startFakeCloud(folder: string): Promise<Sim> {
     netlify: { unknownProjects: 'make', outcome: 'ready', outcomeMs: buildMs },
     cloudflare: { unknownProjects: 'make' },
     launchdarkly: { unknownProjects: 'make' },
+    supabase: { unknownProjects: 'make', provisionMs: 0 },
+    planetscale: { unknownProjects: 'make', provisionMs: 0 },
     neon: { unknownProjects: 'make' },
     vercel: { unknownProjects: 'make', anyBranch: true, builds: 'auto', outcome: 'READY', outcomeMs: buildMs },
   });
@@ -28,6 +30,9 @@ export function fakeVariables({ urls }: Pick<Sim, 'urls'>): Record<string, strin
     NETLIFY_AUTH_TOKEN: 'simulated-netlify-token',
     CLOUDFLARE_API_TOKEN: 'simulated-cloudflare-token',
     LAUNCHDARKLY_ACCESS_TOKEN: 'simulated-launchdarkly-token',
+    SUPABASE_ACCESS_TOKEN: 'simulated-supabase-token',
+    PLANETSCALE_SERVICE_TOKEN_ID: 'simulated-planetscale-id',
+    PLANETSCALE_SERVICE_TOKEN: 'simulated-planetscale-token',
     ...apiUrls(urls),
     SIMULATED_APIS_URL: urls.rest,
   };

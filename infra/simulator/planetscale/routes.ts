@@ -1,0 +1,108 @@
+/**
+ * PlanetScale's API for branches and passwords, based on its OpenAPI spec, its API reference and users' reports:
+ *
+ * - M1 Authorization is `<id>:<token>`, the limit is 600 requests a minute, and a page has 25 items by default and at most 100. Verified.
+ * - M2 A new branch is not ready at once (planetscale/cli#510). Verified.
+ * - M3 An unknown parent gets the same 404 as an unknown database (planetscale/cli#954). Not verified.
+ * - M4 A password's plain text is returned only on creation, and its role cannot be updated. Verified.
+ * - M5 A duplicate branch, or a password on an unready branch, returns 422. Password names need not be unique. Not verified.
+ */
+import { alphanumeric, mixed } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { type Json, numberOf, type SimRequest, type SimResponse, stringOf } from '../wire/message.ts';
+import { rateLimited } from '../wire/rate-limit.ts';
+import type { Handler, Routes } from '../wire/router.ts';
+import { addBranch, addPassword, mainBranch, type PlanetScaleBranch, type PlanetScalePassword } from './state.ts';
+
+export const planetScaleError = (status: number, message: string, code = 'internal'): SimResponse => ({ status, body: { code, message } });
+
+export const refusePlanetScale = ({ headers }: SimRequest): SimResponse | undefined =>
+  /^[^\s:]+:\S+$/.test(headers['authorization'] ?? '') ? undefined : planetScaleError(401, 'Authentication failed', 'unauthorized');
+
+const notFound = planetScaleError(404, 'Not Found', 'not_found');
+const unprocessable = (message: string): SimResponse => planetScaleError(422, message, 'invalid_params');
+const base = '/organizations/:organization/databases/:database/branches';
+
+export const planetScaleRoutes: Routes<SimContext> = rateLimited<SimContext>(
+  {
+    [`GET ${base}`]: listBranches,
+    [`POST ${base}`]: createBranch,
+    [`GET ${base}/:branch`]: onBranch((branch, scene) => ({ status: 200, body: branchShape(branch, scene) })),
+    [`DELETE ${base}/:branch`]: onBranch(deleteBranch),
+    [`GET ${base}/:branch/passwords`]: onBranch((branch, scene, request) => pageOf(request, scene, branch.passwords.map(passwordShape))),
+    [`POST ${base}/:branch/passwords`]: onBranch(createPassword),
+    [`DELETE ${base}/:branch/passwords/:id`]: onBranch(deletePassword),
+  },
+  { requests: 600, windowMs: 60_000, refuse: () => planetScaleError(429, 'Too Many Requests', 'rate_limited') },
+);
+
+function branchesOf({ params }: SimRequest, { world }: SimContext): PlanetScaleBranch[] {
+  const { branches, settings } = world.planetscale;
+  const database = `${params['organization']}/${params['database']}`;
+  if (settings.unknownProjects === 'make' && !branches.some((one) => one.database === database))
+    branches.push(mainBranch(alphanumeric(world.source, 12), database));
+  return branches.filter((one) => one.database === database);
+}
+
+function onBranch(handle: (branch: PlanetScaleBranch, scene: SimContext, request: SimRequest) => SimResponse): Handler<SimContext> {
+  return (request, scene) => {
+    const branch = branchesOf(request, scene).find(({ name }) => name === request.params['branch']);
+    return branch ? handle(branch, scene, request) : notFound;
+  };
+}
+
+function pageOf({ query }: SimRequest, { world }: SimContext, items: readonly Json[]): SimResponse {
+  const size = Math.min(numberOf(query, 'per_page', 25, 1, 100), world.planetscale.settings.pageSize);
+  const page = numberOf(query, 'page', 1, 1, Number.MAX_SAFE_INTEGER);
+  const data = items.slice((page - 1) * size, page * size);
+  return { status: 200, body: { type: 'list', current_page: page, next_page: page * size < items.length ? page + 1 : null, data } };
+}
+
+const isReady = ({ createdAt }: PlanetScaleBranch, { world, now }: SimContext): boolean => now >= createdAt + world.planetscale.settings.provisionMs;
+
+function branchShape(branch: PlanetScaleBranch, scene: SimContext): Json {
+  const { id, name, kind, production } = branch;
+  const ready = isReady(branch, scene);
+  const state = { ready, state: ready ? 'ready' : 'pending', production, deletion_protected: branch.protected };
+  return { id, name, kind, parent_branch: branch.parent, created_at: new Date(branch.createdAt).toISOString(), ...state };
+}
+
+function passwordShape({ createdAt, ...password }: PlanetScalePassword): Json {
+  return { ...password, access_host_url: 'aws.connect.psdb.cloud', plain_text: null, created_at: new Date(createdAt).toISOString() };
+}
+
+function listBranches(request: SimRequest, scene: SimContext): SimResponse {
+  const branches = branchesOf(request, scene).map((branch) => branchShape(branch, scene));
+  return branches.length > 0 ? pageOf(request, scene, branches) : notFound;
+}
+
+function createBranch(request: SimRequest, scene: SimContext): SimResponse {
+  const branches = branchesOf(request, scene);
+  const wanted = stringOf(request.body, 'parent_branch');
+  const parent = branches.find((one) => (wanted === undefined ? one.parent === null : one.name === wanted));
+  if (parent === undefined) return notFound;
+  const name = stringOf(request.body, 'name') ?? '';
+  if (!/^[\w-]+$/.test(name)) return unprocessable('Name is invalid');
+  if (branches.some((one) => one.name === name)) return unprocessable('Name has already been taken');
+  return { status: 201, body: branchShape(addBranch(scene.world, parent, name, scene.now), scene) };
+}
+
+function deleteBranch(branch: PlanetScaleBranch, { world: { planetscale } }: SimContext): SimResponse {
+  if (branch.protected || branch.parent === null) return unprocessable('This branch cannot be deleted');
+  planetscale.branches = planetscale.branches.filter((one) => one !== branch);
+  return { status: 204 };
+}
+
+function createPassword(branch: PlanetScaleBranch, scene: SimContext, { body }: SimRequest): SimResponse {
+  if (!isReady(branch, scene)) return unprocessable('Branch is not ready');
+  const role = stringOf(body, 'role') ?? 'admin';
+  if (!['reader', 'writer', 'readwriter', 'admin'].includes(role)) return unprocessable('Role is invalid');
+  const password = addPassword(scene.world.source, branch, { name: stringOf(body, 'name') ?? branch.name, role, createdAt: scene.now });
+  return { status: 201, body: { ...passwordShape(password), plain_text: `pscale_pw_${mixed(scene.world.source, 43)}` } };
+}
+
+function deletePassword(branch: PlanetScaleBranch, _scene: SimContext, { params }: SimRequest): SimResponse {
+  if (!branch.passwords.some(({ id }) => id === params['id'])) return notFound;
+  branch.passwords = branch.passwords.filter(({ id }) => id !== params['id']);
+  return { status: 204 };
+}

@@ -1,0 +1,124 @@
+/**
+ * Supabase's Management API, based on its OpenAPI spec, its Terraform provider and users' reports:
+ *
+ * - B1 A branch is a project with its own ref, keys and auth config. Its database and its migrations have separate statuses. Verified.
+ * - B2 Listing branches returns 422 until the project has one. Verified.
+ * - B3 The first branch can become the production branch (supabase/supabase#37475). Not verified.
+ * - B4 A failed migration leaves an incomplete branch (supabase/supabase#48257). Verified.
+ * - B5 Writing back the whole auth config can be rejected (supabase/supabase#37070). Not verified.
+ * - B6 A duplicate name returns 409, deleting a persistent branch returns 422, and secret keys are masked without `reveal`. Not verified.
+ * - B7 The limit is 120 requests a minute. Not verified.
+ */
+import { mixed } from '../state/ids.ts';
+import type { SimContext } from '../state/world.ts';
+import { type Json, objectOf, type SimRequest, type SimResponse, stringOf } from '../wire/message.ts';
+import { rateLimited } from '../wire/rate-limit.ts';
+import type { Handler, Routes } from '../wire/router.ts';
+import { addBranch, removeBranch, type SupabaseBranch, type SupabaseState } from './state.ts';
+
+type Project = SupabaseState['projects'][string];
+
+export const supabaseError = (status: number, message: string): SimResponse => ({ status, body: { message } });
+
+export const supabaseRoutes: Routes<SimContext> = rateLimited<SimContext>(
+  {
+    'GET /projects/:ref/branches': onProject(listBranches),
+    'POST /projects/:ref/branches': onProject(createBranch),
+    'GET /branches/:ref': onBranch(showDatabase),
+    'DELETE /branches/:ref': onBranch(deleteBranch),
+    'GET /projects/:ref/config/auth': onProject(showAuthConfig),
+    'PATCH /projects/:ref/config/auth': onProject(updateAuthConfig),
+    'GET /projects/:ref/api-keys': onProject(listKeys),
+    'GET /projects/:ref/config/database/pooler': onProject(listPoolers),
+  },
+  { requests: 120, windowMs: 60_000, isOff: ({ world }) => world.supabase.settings.unlimited === true, refuse: () => supabaseError(429, 'Too Many Requests') },
+);
+
+interface ProjectRequest extends SimRequest {
+  readonly ref: string;
+  readonly project: Project;
+}
+
+function onProject(handle: (request: ProjectRequest, scene: SimContext) => SimResponse): Handler<SimContext> {
+  return (request, scene) => {
+    const { projects, settings } = scene.world.supabase;
+    const { ref = '' } = request.params;
+    if (settings.unknownProjects === 'make') projects[ref] ??= { allowList: null, secret: mixed(scene.world.source, 24) };
+    const project = Object.hasOwn(projects, ref) ? projects[ref] : undefined;
+    return project ? handle({ ...request, ref, project }, scene) : supabaseError(404, 'Project not found');
+  };
+}
+
+function onBranch(handle: (branch: SupabaseBranch, scene: SimContext) => SimResponse): Handler<SimContext> {
+  return ({ params }, scene) => {
+    const branch = scene.world.supabase.branches.find(({ id, ref }) => params['ref'] === ref || params['ref'] === id);
+    return branch ? handle(branch, scene) : supabaseError(404, 'Branch not found');
+  };
+}
+
+function statusOf({ createdAt }: SupabaseBranch, { world, now }: SimContext): { branch: string; database: string } {
+  const { provisionMs, outcome } = world.supabase.settings;
+  if (now < createdAt + provisionMs / 2) return { branch: 'CREATING_PROJECT', database: 'COMING_UP' };
+  if (outcome === 'INIT_FAILED') return { branch: 'CREATING_PROJECT', database: outcome };
+  if (now < createdAt + provisionMs) return { branch: 'RUNNING_MIGRATIONS', database: 'ACTIVE_HEALTHY' };
+  return { branch: outcome === 'ready' ? 'FUNCTIONS_DEPLOYED' : outcome, database: 'ACTIVE_HEALTHY' };
+}
+
+function branchShape(branch: SupabaseBranch, scene: SimContext): Json {
+  const { id, name, ref, parent, persistent } = branch;
+  const at = new Date(branch.createdAt).toISOString();
+  const state = { persistent, with_data: false, status: statusOf(branch, scene).branch, created_at: at, updated_at: at };
+  return { id, name, project_ref: ref, parent_project_ref: parent, is_default: ref === parent, ...state };
+}
+
+function listBranches({ ref }: ProjectRequest, scene: SimContext): SimResponse {
+  const body = scene.world.supabase.branches.filter(({ parent }) => parent === ref).map((branch) => branchShape(branch, scene));
+  return body.length > 0 ? { status: 200, body } : supabaseError(422, 'Preview branching is not enabled for this project.');
+}
+
+function createBranch({ ref, body }: ProjectRequest, scene: SimContext): SimResponse {
+  const name = stringOf(body, 'branch_name');
+  if (!name) return supabaseError(400, 'branch_name: Required');
+  if (scene.world.supabase.branches.some((one) => one.parent === ref && one.name === name)) return supabaseError(409, 'Failed to insert preview branch');
+  return { status: 201, body: branchShape(addBranch(scene.world, ref, name, scene.now), scene) };
+}
+
+function showDatabase(branch: SupabaseBranch, scene: SimContext): SimResponse {
+  const { ref } = branch;
+  const status = statusOf(branch, scene).database;
+  const secret = scene.world.supabase.projects[ref]?.secret;
+  const login = status === 'ACTIVE_HEALTHY' ? { db_user: 'postgres', db_pass: `sbpass_${secret}/@`, jwt_secret: `sbpass_jwt_${secret}` } : {};
+  const version = { postgres_version: '17.6.1', postgres_engine: '17', release_channel: 'ga' };
+  return { status: 200, body: { ref, status, db_host: `db.${ref}.supabase.co`, db_port: 5432, ...version, ...login } };
+}
+
+function deleteBranch(branch: SupabaseBranch, { world }: SimContext): SimResponse {
+  if (branch.persistent || branch.ref === branch.parent) return supabaseError(422, 'Cannot delete a persistent or default branch.');
+  removeBranch(world.supabase, branch);
+  return { status: 200, body: { message: 'ok' } };
+}
+
+function showAuthConfig({ project }: ProjectRequest): SimResponse {
+  return { status: 200, body: { uri_allow_list: project.allowList, smtp_pass: `sbpass_smtp_${project.secret}`, hook_send_email_enabled: true } };
+}
+
+function updateAuthConfig(request: ProjectRequest): SimResponse {
+  if (objectOf(request.body)?.['hook_send_email_enabled']) return supabaseError(402, 'Auth hooks cannot be configured on this plan');
+  request.project.allowList = stringOf(request.body, 'uri_allow_list') ?? request.project.allowList;
+  return showAuthConfig(request);
+}
+
+function listKeys({ project, ref, query }: ProjectRequest): SimResponse {
+  const body = [
+    { name: 'default', type: 'secret', api_key: `sb_secret_${query.get('reveal') === 'true' ? project.secret : '········'}` },
+    { name: 'default', type: 'publishable', api_key: `sb_publishable_${ref.toUpperCase()}` },
+  ];
+  return { status: 200, body };
+}
+
+function listPoolers({ ref }: ProjectRequest): SimResponse {
+  const address = { db_user: `postgres.${ref}`, db_host: 'aws-0-eu-central-1.pooler.supabase.com', db_port: 6543, db_name: 'postgres' };
+  const uri = `postgresql://${address.db_user}:[YOUR-PASSWORD]@${address.db_host}:6543/postgres`;
+  const pool = { database_type: 'PRIMARY', is_using_scram_auth: true, default_pool_size: null, max_client_conn: null, pool_mode: 'transaction' };
+  return { status: 200, body: [{ identifier: ref, ...address, ...pool, connection_string: uri, connectionString: uri }] };
+}

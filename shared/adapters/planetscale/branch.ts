@@ -1,0 +1,112 @@
+import { z } from 'zod';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Applied, LiveResource, Outputs, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { value } from '../../plan/value-forms.ts';
+import { orAbsent } from '../http/absent.ts';
+import { stillProvisioning } from '../http/provisioning.ts';
+import { refusedIfExists } from '../http/refused-create.ts';
+import { createdFields } from '../params/created-fields.ts';
+import { sha256 } from '../params/digest.ts';
+import { invalid, keyText, oneValue } from '../params/param.ts';
+import { scopedName } from '../params/scoped-name.ts';
+import { planetscale, slug, slugRule } from './provider.ts';
+import { type Branch, createBranch, deleteBranch, findBranch, listBranches } from './requests.ts';
+
+interface Live {
+  /** Created by an earlier attempt of this line, and not recorded yet. */
+  readonly unfinished?: Branch;
+  /** For a new branch. Undefined selects the database's default branch. */
+  readonly parent?: string | undefined;
+}
+
+const keyPrefix = 'branch:';
+
+/** `planetscale.branch`: a development branch with its parent's schema. A line may name a production branch, which is never deleted. */
+export const planetscaleBranch: Op<Live> = {
+  ...planetscale,
+  name: 'branch',
+  version: 1,
+  params: z.strictObject({
+    name: value(slug).optional().describe('Branch name. Default: `lockkeeper-<environment>-<scope>`.'),
+    parent: value(slug).optional().describe('Name of the parent branch, used only on creation. Default: `main`, or else the default branch.'),
+  }),
+  outputs: {
+    name: { available: 'immediate', about: 'Name of the branch, for `planetscale.password`.' },
+    branch_id: { available: 'immediate', about: 'ID of the branch.' },
+  },
+  keyParams: ['name'],
+  nothingLive: {},
+  defaults: (params, context) => ({ name: scopedName(context), ...params }),
+  read,
+  diff,
+  apply,
+  lookup,
+  destroy,
+  listParams: [],
+  list: async (_params, call) => (await listBranches(call)).filter((one) => !one.production).map(resourceOf),
+  adopt: (keys) => keys.map((key) => ({ id: `branch-${key.slice(keyPrefix.length)}`, params: { name: key.slice(keyPrefix.length) }, keys: [key] })),
+};
+
+async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
+  const name = keyText(params, 'name');
+  if (!slug.safeParse(name).success) throw invalid(`\`name\` is \`${name}\`: ${slugRule}. Omit it to use the default.`);
+  const found = await findBranch(call, name);
+  if (found === undefined) return { resources: [], outputs: {}, live: { parent: parentOf(params, await listBranches(call)) } };
+  if (call.begun?.has(keyPrefix + name) && !found.production) return { resources: [], outputs: {}, live: { unfinished: found } };
+  return { resources: [resourceOf(found)], outputs: outputsOf(found), live: {} };
+}
+
+/** Checked here because PlanetScale reports an unknown parent with the same 404 as an unknown database. */
+function parentOf(params: ResolvedParams, branches: readonly Branch[]): string | undefined {
+  const names = branches.map(({ name }) => name);
+  const wanted = oneValue(params, 'parent');
+  if (wanted === undefined) return names.find((name) => name === 'main');
+  if (wanted.kind === 'pending') return undefined;
+  const parent = keyText(params, 'parent');
+  if (names.includes(parent)) return parent;
+  throw invalid(`\`parent\`: the PlanetScale database has no branch \`${parent}\`. Its branches: ${names.slice(0, 20).join(', ')}.`);
+}
+
+function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
+  const base = describe(keyText(params, 'name'));
+  return [resources.length > 0 ? { ...base, kind: 'unchanged', fields: [] } : { ...base, kind: 'create', fields: createdFields(params, ['name', 'parent']) }];
+}
+
+async function apply(params: ResolvedParams, { live, resources, outputs }: Reading<Live>, _changes: unknown, call: OpCall): Promise<Applied> {
+  if (resources.length > 0) return { done: true, resources, created: [], outputs };
+  const name = keyText(params, 'name');
+  const branch = live.unfinished ?? (await refusedIfExists(createBranch(call, name, live.parent), async () => (await findBranch(call, name)) !== undefined));
+  const resource = resourceOf(branch);
+  if (!branch.ready) return stillProvisioning(`${resource.label} is not ready`, call.now() - branch.created_at);
+  return { done: true, resources: [resource], created: [resource.key], outputs: outputsOf(branch) };
+}
+
+async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
+  const named = await findBranch(call, key.slice(keyPrefix.length));
+  if (id === undefined || named?.id === id) return named && { ...resourceOf(named), key };
+  const renamed = (await orAbsent(listBranches(call)))?.find((one) => one.id === id);
+  return renamed && { ...resourceOf(renamed), key, moved: true };
+}
+
+/** The API deletes by name, so this first checks that the name still belongs to the recorded branch. */
+async function destroy({ key, id }: LiveResource, call: OpCall): Promise<void> {
+  const found = await findBranch(call, key.slice(keyPrefix.length));
+  if (found?.id !== id) return;
+  if (!found.production && !found.deletion_protected) return deleteBranch(call, found.name);
+  throw new LockkeeperError({
+    code: 'PROVIDER_CONFLICT',
+    message: `Lockkeeper does not delete ${found.production ? 'production' : 'protected'} branches.`,
+    hint: 'In PlanetScale, make it an unprotected development branch, or rename it to keep it. Then try again.',
+  });
+}
+
+const describe = (name: string): Pick<LiveResource, 'key' | 'hash' | 'label'> => ({
+  key: keyPrefix + name,
+  hash: sha256(name),
+  label: `PlanetScale branch ${name}`,
+});
+const resourceOf = (branch: Branch): LiveResource => ({ ...describe(branch.name), id: branch.id, createdAt: branch.created_at });
+const outputsOf = ({ id, name }: Branch): Outputs => ({ name, branch_id: id });

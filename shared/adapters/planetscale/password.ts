@@ -1,0 +1,162 @@
+import { z } from 'zod';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Applied, LiveResource, Outputs, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { value } from '../../plan/value-forms.ts';
+import { stillProvisioning } from '../http/provisioning.ts';
+import { createdMeanwhile } from '../http/write-errors.ts';
+import { createdFields } from '../params/created-fields.ts';
+import { stateDigest } from '../params/digest.ts';
+import { invalid, keyText, known, oneValue } from '../params/param.ts';
+import { scopedName } from '../params/scoped-name.ts';
+import { planetscale, slug, slugRule } from './provider.ts';
+import { type Branch, createPassword, deletePassword, findBranch, listPasswords, type Password } from './requests.ts';
+
+interface Live {
+  readonly branch?: Branch;
+  /** Created by an earlier attempt of this line, which crashed before anything could use its plain text. */
+  readonly lost?: Password;
+}
+
+const keyPrefix = 'password:';
+const roles = z.enum(['reader', 'writer', 'readwriter', 'admin']);
+
+/** `planetscale.password`: a MySQL credential for one branch. PlanetScale returns its plain text once and cannot change its role. */
+export const planetscalePassword: Op<Live> = {
+  ...planetscale,
+  name: 'password',
+  version: 1,
+  params: z.strictObject({
+    branch: value(slug).describe('Branch name, usually `{ from: <branch line>.name }`.'),
+    name: value(z.string().min(1)).optional().describe('Password name. Default: `lockkeeper-<environment>-<scope>`.'),
+    role: value(roles).optional().describe('Database role, fixed on creation. Default: `admin`.'),
+    connection_params: value(z.string())
+      .optional()
+      .describe('Query of `connection_string`, used only on creation. Default: `ssl={"rejectUnauthorized":true}`. For Prisma: `sslaccept=strict`.'),
+  }),
+  outputs: {
+    id: { available: 'immediate', about: 'ID of the password.' },
+    username: { available: 'immediate', about: 'The generated user name.' },
+    host: { available: 'immediate', about: 'Host to connect to.' },
+    role: { available: 'immediate', about: 'The database role.' },
+    password: { available: 'immediate', sensitive: true, once: true, about: 'The plain text.' },
+    connection_string: { available: 'immediate', sensitive: true, once: true, about: 'A `mysql://` URI with the password.' },
+  },
+  keyParams: ['branch', 'name', 'role'],
+  nothingLive: {},
+  defaults: (params, context) => ({ name: scopedName(context), role: 'admin', connection_params: 'ssl={"rejectUnauthorized":true}', ...params }),
+  read,
+  diff,
+  apply,
+  lookup,
+  destroy: ({ key, id }, call) => deletePassword(call, parseKey(key).branch, id),
+};
+
+async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
+  const wanted = wantedOf(params);
+  if (!slug.safeParse(wanted.branch).success) throw invalid(`\`branch\` is \`${wanted.branch}\`: ${slugRule}.`);
+  if (!roles.safeParse(wanted.role).success) throw invalid(`\`role\` must be one of ${roles.options.join(', ')}.`);
+  if (oneValue(params, 'connection_params')?.kind === 'keep') throw invalid('`connection_params` cannot be `keep`: omit it to use the default.');
+  const branch = await findBranch(call, wanted.branch);
+  // While planning, an earlier line may not have created the branch yet.
+  if (branch === undefined) return { resources: [], outputs: {}, live: {} };
+  if (branch.kind === 'postgresql') throw invalid('`planetscale.password` supports only MySQL (Vitess) databases. Use `http.resource` for a Postgres role.');
+  const absent = { resources: [], outputs: {}, live: { branch }, warnings: warningsOf(branch, call) };
+  const found = await findByName(call, wanted);
+  if (found === undefined) return absent;
+  const resource = resourceOf(wanted.branch, found);
+  if (found.role !== wanted.role)
+    throw invalid(
+      `${resource.label} has the role ${found.role}, which cannot be changed to ${wanted.role}. Give the line a new \`name\`, apply, then run \`lockkeeper prune\`.`,
+    );
+  return call.begun?.has(resource.key) ? { ...absent, live: { branch, lost: found } } : { ...absent, resources: [resource], outputs: outputsOf(found) };
+}
+
+function warningsOf({ name, production }: Branch, { context }: OpCall): Problem[] {
+  if (!production || (context.scope === mainScope && context.environment !== 'preview')) return [];
+  const message = `PlanetScale branch ${name} is a production branch, and this preview gets a password for it.`;
+  return [{ code: 'PASSWORD_SHARED', message, hint: 'Add a `planetscale.branch` line and use its `name` output as `branch`.' }];
+}
+
+function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
+  const base = describe(wantedOf(params));
+  if (resources.length > 0) return [{ ...base, kind: 'unchanged', fields: [] }];
+  return [{ ...base, kind: 'create', fields: createdFields(params, ['branch', 'name', 'role', 'connection_params']) }];
+}
+
+async function apply(params: ResolvedParams, { live, resources, outputs }: Reading<Live>, _changes: unknown, call: OpCall): Promise<Applied> {
+  if (resources.length > 0) return { done: true, resources, created: [], outputs };
+  const wanted = wantedOf(params);
+  const { branch, ...body } = wanted;
+  if (live.branch === undefined)
+    throw invalid(
+      `\`branch\`: PlanetScale database \`${call.identity['database']}\` has no branch \`${branch}\`. Create it with a \`planetscale.branch\` line.`,
+    );
+  if (!live.branch.ready) return stillProvisioning(`PlanetScale branch ${branch} is not ready`, call.now() - live.branch.created_at);
+  if (live.lost) await deletePassword(call, branch, live.lost.id);
+  else if (await findByName(call, wanted)) throw createdMeanwhile(describe(wanted).label);
+  const created = await createPassword(call, branch, body);
+  const resource = resourceOf(branch, created);
+  const login = `${encodeURIComponent(created.username)}:${encodeURIComponent(created.plain_text)}`;
+  const uri = `mysql://${login}@${created.access_host_url}/${call.identity['database']}${queryOf(params)}`;
+  return {
+    done: true,
+    resources: [resource],
+    created: [resource.key],
+    outputs: { ...outputsOf(created), password: created.plain_text, connection_string: uri },
+  };
+}
+
+function queryOf(params: ResolvedParams): string {
+  const given = oneValue(params, 'connection_params');
+  const query = given && known(given, 'connection_params').replace(/^\?/, '');
+  return query ? `?${query}` : '';
+}
+
+async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
+  const address = parseKey(key);
+  const found = id === undefined ? await findByName(call, address) : (await listPasswords(call, address.branch)).find((one) => one.id === id);
+  return found && { ...resourceOf(address.branch, found), key };
+}
+
+/** @throws LockkeeperError PROVIDER_CONFLICT if several passwords share the name. */
+async function findByName(call: OpCall, { branch, name }: Address): Promise<Password | undefined> {
+  const found = (await listPasswords(call, branch)).filter((one) => one.name === name);
+  if (found.length <= 1) return found[0];
+  throw new LockkeeperError({
+    code: 'PROVIDER_CONFLICT',
+    message: `PlanetScale branch ${branch} has ${found.length} passwords named \`${name}\`: ${found.map(({ id }) => id).join(', ')}.`,
+    hint: 'Rename or delete the extra ones in PlanetScale, then try again.',
+  });
+}
+
+type Address = { readonly branch: string; readonly name: string };
+type PasswordSpec = Address & { readonly role: string };
+
+const wantedOf = (params: ResolvedParams): PasswordSpec => ({
+  branch: keyText(params, 'branch'),
+  name: keyText(params, 'name'),
+  role: keyText(params, 'role'),
+});
+
+/** A password's name may contain a slash, but a branch's may not. */
+function parseKey(key: string): Address {
+  const [branch = '', ...name] = key.slice(keyPrefix.length).split('/');
+  return { branch, name: name.join('/') };
+}
+
+const describe = ({ branch, name, role }: PasswordSpec): Pick<LiveResource, 'key' | 'hash' | 'label'> => ({
+  key: `${keyPrefix}${branch}/${name}`,
+  hash: stateDigest({ name, role }),
+  label: `PlanetScale password ${name} on ${branch}`,
+});
+
+const resourceOf = (branch: string, { id, name, role, created_at: createdAt }: Password): LiveResource => ({
+  ...describe({ branch, name: name ?? '', role }),
+  id,
+  createdAt,
+});
+const outputsOf = ({ id, username, role, access_host_url: host }: Password): Outputs => ({ id, username, host, role });

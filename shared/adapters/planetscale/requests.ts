@@ -1,0 +1,68 @@
+import { z } from 'zod';
+import type { OpCall } from '../../model/op/call.ts';
+import { orAbsent } from '../http/absent.ts';
+import { fetchAllPages } from '../http/pages.ts';
+import { path } from '../http/path.ts';
+import { timestamp } from '../http/provisioning.ts';
+
+const branch = z.object({
+  id: z.string().min(1),
+  name: z.string(),
+  kind: z.string().optional(),
+  ready: z.boolean(),
+  production: z.boolean(),
+  deletion_protected: z.boolean().optional(),
+  created_at: timestamp,
+});
+export type Branch = z.infer<typeof branch>;
+
+const password = z.object({
+  id: z.string().min(1),
+  name: z.string().nullable(),
+  role: z.string(),
+  username: z.string(),
+  access_host_url: z.string(),
+  created_at: timestamp,
+});
+export type Password = z.infer<typeof password>;
+const newPassword = password.extend({ plain_text: z.string().min(1) });
+
+const branchesPath = ({ identity: { organization = '', database = '' } }: OpCall): string =>
+  path`/organizations/${organization}/databases/${database}/branches`;
+const branchPath = (call: OpCall, name: string): string => branchesPath(call) + path`/${name}`;
+const passwordsPath = (call: OpCall, branchName: string): string => `${branchPath(call, branchName)}/passwords`;
+
+export const listBranches = (call: OpCall): Promise<Branch[]> => listAll(call, 'branches', branchesPath(call), branch);
+
+export const findBranch = (call: OpCall, name: string): Promise<Branch | undefined> =>
+  orAbsent(call.http.send({ method: 'GET', path: branchPath(call, name), answer: branch }));
+
+export const createBranch = (call: OpCall, name: string, parent: string | undefined): Promise<Branch> =>
+  call.http.send({ method: 'POST', path: branchesPath(call), body: { name, ...(parent === undefined ? {} : { parent_branch: parent }) }, answer: branch });
+
+export const deleteBranch = (call: OpCall, name: string): Promise<void> => remove(call, branchPath(call, name));
+
+/** Empty if the branch does not exist. */
+export const listPasswords = async (call: OpCall, branchName: string): Promise<Password[]> =>
+  (await orAbsent(listAll(call, 'passwords', passwordsPath(call, branchName), password))) ?? [];
+
+export const createPassword = (call: OpCall, branchName: string, body: { name: string; role: string }): Promise<z.infer<typeof newPassword>> =>
+  call.http.send({ method: 'POST', path: passwordsPath(call, branchName), body, answer: newPassword });
+
+export const deletePassword = (call: OpCall, branchName: string, id: string): Promise<void> => remove(call, passwordsPath(call, branchName) + path`/${id}`);
+
+async function remove(call: OpCall, target: string): Promise<void> {
+  await orAbsent(call.http.send({ method: 'DELETE', path: target, answer: z.unknown() }));
+}
+
+function listAll<T extends { id: string }>(call: OpCall, what: string, target: string, item: z.ZodType<T>): Promise<T[]> {
+  const answer = z.object({ data: z.array(item), next_page: z.number().nullish() });
+  return fetchAllPages<T>(
+    `PlanetScale ${what}`,
+    ({ id }) => id,
+    async (page) => {
+      const response = await call.http.send({ method: 'GET', path: target, query: { per_page: 100, page }, answer });
+      return { items: response.data, next: response.next_page?.toString() };
+    },
+  );
+}

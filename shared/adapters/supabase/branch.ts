@@ -1,0 +1,141 @@
+import { z } from 'zod';
+import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
+import type { ResolvedParams } from '../../model/op/value.ts';
+import { value } from '../../plan/value-forms.ts';
+import { orAbsent } from '../http/absent.ts';
+import { stillProvisioning } from '../http/provisioning.ts';
+import { refusedIfExists } from '../http/refused-create.ts';
+import { createdFields } from '../params/created-fields.ts';
+import { sha256 } from '../params/digest.ts';
+import { invalid, keyText } from '../params/param.ts';
+import { scopedName } from '../params/scoped-name.ts';
+import { readOutputs } from './outputs.ts';
+import { projectOf, supabase } from './provider.ts';
+import { type Branch, createBranch, deleteBranch, findDatabase, listBranches } from './requests.ts';
+
+interface Live {
+  /** Created by an earlier attempt of this line, and not recorded yet. */
+  readonly unfinished?: Branch | undefined;
+  readonly isFirstBranch?: boolean;
+}
+
+const keyPrefix = 'branch:';
+const failedStatuses: readonly string[] = ['INIT_FAILED', 'RESTORE_FAILED', 'GOING_DOWN', 'REMOVED'];
+
+/** `supabase.branch`: a preview branch, which is a project of its own. It can be created and deleted, but not updated. */
+export const supabaseBranch: Op<Live> = {
+  ...supabase,
+  name: 'branch',
+  version: 1,
+  params: z.strictObject({ name: value(z.string().min(1)).optional().describe('Branch name. Default: `lockkeeper-<environment>-<scope>`.') }),
+  outputs: {
+    project_ref: { available: 'immediate', about: "The branch's own project ref." },
+    api_url: { available: 'immediate', about: 'URL for Supabase clients.' },
+    db_host: { available: 'immediate', about: 'Host of the database.' },
+    connection_string: { available: 'immediate', sensitive: true, about: 'Direct Postgres URI, for migrations.' },
+    pooled_connection_string: { available: 'immediate', sensitive: true, about: 'The URI through the connection pooler, for serverless functions.' },
+    publishable_key: { available: 'immediate', sensitive: true, about: 'The default publishable key, or else the `anon` key.' },
+    secret_key: { available: 'immediate', sensitive: true, about: 'The default secret key, or else the `service_role` key.' },
+  },
+  keyParams: ['name'],
+  nothingLive: {},
+  defaults: (params, context) => ({ name: scopedName(context), ...params }),
+  read,
+  diff,
+  apply,
+  lookup,
+  destroy,
+  listParams: [],
+  list: async (_params, call) => (await listPreviews(call)).map(resourceOf),
+  adopt: (keys) => keys.map((key) => ({ id: `branch-${key.slice(keyPrefix.length)}`, params: { name: key.slice(keyPrefix.length) }, keys: [key] })),
+};
+
+async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Live>> {
+  const name = keyText(params, 'name');
+  const branches = await listBranches(call);
+  const found = branches.find((one) => one.name === name);
+  if (found === undefined) return { resources: [], outputs: {}, live: { isFirstBranch: branches.length === 0 } };
+  requirePreview(found, call);
+  const warnings = warningsOf(found);
+  if (call.begun?.has(keyPrefix + name)) return { resources: [], outputs: {}, live: { unfinished: found }, warnings };
+  const outputs = await readOutputs(call, found.project_ref, await findDatabase(call, found.project_ref));
+  return { resources: [resourceOf(found)], outputs, live: {}, warnings };
+}
+
+/** Only a warning, because a failed line would be rolled back and take the branch's logs with it. */
+function warningsOf({ name, status }: Branch): Problem[] {
+  if (!status?.endsWith('_FAILED')) return [];
+  const message = `Supabase branch ${name} has the status ${status}, so it may be incomplete.`;
+  return [{ code: 'EXTERNAL_FAILED', message, hint: 'Read its logs under Branches in the Supabase dashboard.' }];
+}
+
+function diff(params: ResolvedParams, { resources }: Reading<Live>): readonly ResourceChange[] {
+  const base = describe(keyText(params, 'name'));
+  return [resources.length > 0 ? { ...base, kind: 'unchanged', fields: [] } : { ...base, kind: 'create', fields: createdFields(params, ['name']) }];
+}
+
+async function apply(params: ResolvedParams, { live, resources, outputs }: Reading<Live>, _changes: unknown, call: OpCall): Promise<Applied> {
+  if (resources.length > 0) return { done: true, resources, created: [], outputs };
+  const branch = live.unfinished ?? (await create(keyText(params, 'name'), live, call));
+  const resource = resourceOf(branch);
+  const database = await findDatabase(call, branch.project_ref);
+  const status = database?.status ?? 'COMING_UP';
+  if (failedStatuses.includes(status))
+    throw new LockkeeperError({ code: 'PROVIDER_INVALID', message: `${resource.label} failed to start: its status is ${status}.` });
+  const ageMs = call.now() - branch.created_at;
+  if (status !== 'ACTIVE_HEALTHY') return stillProvisioning(`${resource.label} has the status ${status}`, ageMs);
+  if (branch.status === 'RUNNING_MIGRATIONS') return stillProvisioning(`${resource.label} is running migrations`, ageMs);
+  return { done: true, resources: [resource], created: [resource.key], outputs: await readOutputs(call, branch.project_ref, database) };
+}
+
+async function create(name: string, { isFirstBranch }: Live, call: OpCall): Promise<Branch> {
+  if (isFirstBranch) await enableBranching(call);
+  const branch = await refusedIfExists(createBranch(call, { branch_name: name }), async () => (await listBranches(call)).some((one) => one.name === name));
+  requirePreview(branch, call);
+  return branch;
+}
+
+/** Registers the project itself as the default branch. Otherwise Supabase may give that role to the first preview. */
+async function enableBranching(call: OpCall): Promise<void> {
+  try {
+    await createBranch(call, { branch_name: 'main', is_default: true });
+  } catch (error) {
+    // Another run may have been first, or only the response was lost.
+    if (!(error instanceof LockkeeperError) || (await listBranches(call)).length === 0) throw error;
+  }
+}
+
+async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
+  const found = (await orAbsent(listPreviews(call)))?.map(resourceOf).find((one) => (id === undefined ? one.key === key : one.id === id));
+  return found && (found.key === key ? found : { ...found, key, moved: true });
+}
+
+async function destroy({ id }: LiveResource, call: OpCall): Promise<void> {
+  const found = (await orAbsent(listBranches(call)))?.find((one) => one.project_ref === id);
+  if (found === undefined) return;
+  requirePreview(found, call);
+  if (!found.persistent) return deleteBranch(call, id);
+  throw new LockkeeperError({
+    code: 'PROVIDER_CONFLICT',
+    message: 'Lockkeeper does not delete persistent branches.',
+    hint: 'In the Supabase dashboard, switch it back to a preview branch, or rename it to keep it. Then try again.',
+  });
+}
+
+const isPreview = (branch: Branch, call: OpCall): boolean => !branch.is_default && branch.project_ref !== projectOf(call);
+const listPreviews = async (call: OpCall): Promise<Branch[]> => (await listBranches(call)).filter((one) => isPreview(one, call));
+
+function requirePreview(branch: Branch, call: OpCall): void {
+  if (!isPreview(branch, call))
+    throw invalid(`Supabase branch \`${branch.name}\` is the default branch, which is the project itself. Choose another \`name\`.`);
+}
+
+const describe = (name: string): Pick<LiveResource, 'key' | 'hash' | 'label'> => ({
+  key: keyPrefix + name,
+  hash: sha256(name),
+  label: `Supabase branch ${name}`,
+});
+const resourceOf = (branch: Branch): LiveResource => ({ ...describe(branch.name), id: branch.project_ref, createdAt: branch.created_at });

@@ -1,0 +1,55 @@
+import { z } from 'zod';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { OpCall } from '../../model/op/call.ts';
+import { orAbsent } from '../http/absent.ts';
+import { path } from '../http/path.ts';
+import { timestamp } from '../http/provisioning.ts';
+import { projectOf } from './provider.ts';
+
+const branch = z.object({
+  name: z.string(),
+  project_ref: z.string().min(1),
+  is_default: z.boolean(),
+  persistent: z.boolean().optional(),
+  /** Progress of migrations. The database has its own status. */
+  status: z.string().optional(),
+  created_at: timestamp,
+});
+export type Branch = z.infer<typeof branch>;
+
+const database = z.object({ status: z.string(), db_host: z.string(), db_port: z.number(), db_user: z.string().nullish(), db_pass: z.string().nullish() });
+export type Database = z.infer<typeof database>;
+
+/** Not paged. Supabase responds with 422 for a project that has never had a branch. */
+export async function listBranches(call: OpCall): Promise<Branch[]> {
+  try {
+    return await call.http.send({ method: 'GET', path: path`/projects/${projectOf(call)}/branches`, answer: z.array(branch) });
+  } catch (error) {
+    if (error instanceof LockkeeperError && error.problem.details?.['status'] === 422) return [];
+    throw error;
+  }
+}
+
+export const createBranch = (call: OpCall, body: { branch_name: string; is_default?: true }): Promise<Branch> =>
+  call.http.send({ method: 'POST', path: path`/projects/${projectOf(call)}/branches`, body, answer: branch });
+
+export const findDatabase = (call: OpCall, ref: string): Promise<Database | undefined> =>
+  orAbsent(call.http.send({ method: 'GET', path: path`/branches/${ref}`, answer: database }));
+
+export async function deleteBranch(call: OpCall, ref: string): Promise<void> {
+  await orAbsent(call.http.send({ method: 'DELETE', path: path`/branches/${ref}`, answer: z.unknown() }));
+}
+
+/** The field is required: treating its absence as an empty list would erase the real one. The config's other fields hold secrets and are dropped. */
+const authConfig = z.object({ uri_allow_list: z.string().nullable() });
+
+/** Returns the entries untrimmed, so that writing them back changes nothing. */
+export async function readAllowList(call: OpCall, ref: string): Promise<string[]> {
+  const config = await call.http.send({ method: 'GET', path: path`/projects/${ref}/config/auth`, answer: authConfig });
+  return config.uri_allow_list ? config.uri_allow_list.split(',') : [];
+}
+
+/** Sends only this field, because Supabase rejects some settings that it returns, such as hooks on smaller plans. */
+export async function writeAllowList(call: OpCall, ref: string, entries: readonly string[]): Promise<void> {
+  await call.http.send({ method: 'PATCH', path: path`/projects/${ref}/config/auth`, body: { uri_allow_list: entries.join(',') }, answer: authConfig });
+}
