@@ -64,6 +64,9 @@ function validateParams(line: PlanLine, index: number, op: Op, plan: Plan, add: 
   for (const problem of shapeProblems({ ...input, opening: `line ${quoted(line.id)}: `, extraKeys: lineKeys })) add(() => problem);
 }
 
+/** Plans from before these adapters existed may have an unused block of any shape, and must stay valid. */
+const uncheckedWhenUnused: readonly string[] = ['cloudflare', 'launchdarkly', 'netlify', 'planetscale', 'supabase'];
+
 /** Validates each provider block against the schema of every op that uses it. Unused blocks are validated too. */
 function validateProviderBlocks(plan: Plan, ops: readonly (Op | undefined)[], registry: OpRegistry, add: AddProblem): void {
   const inUse = new Set(ops.filter((op) => op !== undefined));
@@ -75,7 +78,7 @@ function validateProviderBlocks(plan: Plan, ops: readonly (Op | undefined)[], re
       continue;
     }
     const used = [...inUse].some((op) => op.adapter === adapter);
-    const any = used ? undefined : registry.find(adapter, registry.ops(adapter)[0] ?? '');
+    const any = used || uncheckedWhenUnused.includes(adapter) ? undefined : registry.find(adapter, registry.ops(adapter)[0] ?? '');
     if (any !== undefined) inUse.add(any);
   }
   const reported = new Set<string>();

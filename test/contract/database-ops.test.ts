@@ -11,11 +11,13 @@ import { opBinder } from '../../shared/adapters/bind.ts';
 import { scopedName } from '../../shared/adapters/params/scoped-name.ts';
 import { planetscaleBranch } from '../../shared/adapters/planetscale/branch.ts';
 import { planetscalePassword } from '../../shared/adapters/planetscale/password.ts';
+import { registry } from '../../shared/adapters/registry.ts';
 import { authRedirect } from '../../shared/adapters/supabase/auth-redirect.ts';
 import { supabaseBranch } from '../../shared/adapters/supabase/branch.ts';
 import type { Params, ProviderBlock } from '../../shared/model/config/plan.ts';
 import type { Op } from '../../shared/model/op/op.ts';
 import type { LiveResource } from '../../shared/model/op/resource.ts';
+import { readPlan } from '../../shared/plan/read.ts';
 import { openapiValidator } from './published/openapi.ts';
 
 const exchanges: Exchange[] = [];
@@ -55,6 +57,12 @@ async function apply(op: Op, written: Params, provider: ProviderBlock = op.adapt
     lookup: () => op.lookup(resource, call),
   };
 }
+
+it('an incomplete provider block is an error only once a line uses it', () => {
+  const problemsWith = (line: string) => readPlan(`version: 1\nproviders: { supabase: {} }\nchanges: [${line}]\n`, 'release.plan.yaml', registry).problems;
+  expect(problemsWith('')).toEqual([]);
+  expect(problemsWith('{ id: db, adapter: supabase, op: branch }')).toMatchObject([{ code: 'PLAN_INVALID', at: { line: 2 } }]);
+});
 
 it('default names are valid and differ for similar scopes', () => {
   const names = ['pr-7', 'a-b', 'a.b', 'A-b', 'x'.repeat(80), 'x'.repeat(81)].map((scope) => scopedName({ ...context, scope }));
