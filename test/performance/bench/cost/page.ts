@@ -1,143 +1,87 @@
 /** Generates docs/bench from a benchmark record. */
-import { type Cost, kinds, latency, memory } from './measure.ts';
-import { barsOf } from './pictures.ts';
+import { latency, memory } from './measure.ts';
 import { prices } from './prices.ts';
 import type { BenchRecord } from './recorded.ts';
 
-const sizeName = (lines: number): string => lines.toLocaleString('en-US');
-const rowOf = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+type Rows = BenchRecord['rows'];
 
-const columns: readonly (readonly [string, (cost: Cost) => string])[] = [
-  ['lines', ({ lines }) => sizeName(lines)],
-  ['writes', ({ writes }) => writes.toFixed(2)],
-  ['write units', ({ writeUnits }) => writeUnits.toFixed(2)],
-  ['reads', ({ reads }) => reads.toFixed(2)],
-  ['read units', ({ readUnits }) => readUnits.toFixed(2)],
-  ['SQS', ({ queue }) => queue.toFixed(2)],
-  ['S3 PUT', ({ put }) => put.toFixed(3)],
-  ['S3 GET', ({ get }) => get.toFixed(3)],
-  ['transitions', ({ transitions }) => transitions.toFixed(2)],
-  ['provider', ({ provider }) => provider.toFixed(2)],
-  ['waits, ms', ({ waited }) => waited.toFixed(0)],
-  ['processor, ms', ({ processor }) => processor.toFixed(2)],
-  ['$ per 1,000', ({ dollars }) => (dollars * 1_000).toFixed(4)],
-];
+const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [head, head.map((_, column) => (column === 0 ? '---' : '---:')), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 
-const recordedOf = ({ costs }: BenchRecord) => kinds.filter((kind) => costs.some((cost) => cost.kind === kind));
+const target = ({ budget, ok }: Rows[number]): string => (budget === 'none' ? '' : `${budget}${ok ? '' : ' (missed)'}`);
+const label = (text: string): string => text.slice(0, text.indexOf(': '));
+const value = (text: string): string => text.slice(text.indexOf(': ') + 2);
 
-function costsOf(record: BenchRecord): string {
-  return recordedOf(record)
-    .map((kind) => {
-      const own = record.costs.filter((cost) => cost.kind === kind);
-      return [
-        `### ${kind}`,
-        '',
-        rowOf(columns.map(([name]) => name)),
-        rowOf(columns.map(() => '---:')),
-        ...own.map((cost) => rowOf(columns.map(([, text]) => text(cost)))),
-        '',
-      ].join('\n');
-    })
-    .join('\n');
+/** The rows named `<part>: <case>`. Their details, `<column>: <value>`, become columns. */
+function comparison(all: Rows, part: string, heading: string): string {
+  const rows = all.filter(({ what }) => label(what) === part);
+  const columns = rows[0]?.details.map(label) ?? [];
+  const cells = rows.map((row) => [value(row.what), ...columns.map((_, column) => value(row.details[column] ?? '')), row.measured, target(row)]);
+  return table([heading, ...columns, 'Result', 'Target'], cells);
 }
 
-const asked = (record: BenchRecord): string =>
-  recordedOf(record).includes('gated') ? '*gated* is a create in a protected environment: planned, approved and applied.\n' : '';
+function figures(rows: Rows, names: RegExp): string {
+  const cells = rows.filter(({ what }) => names.test(what)).map((row) => [row.what, row.measured, target(row)]);
+  return table(['Measurement', 'Result', 'Target'], cells);
+}
 
-function budgetsOf({ rows }: BenchRecord): string {
-  const judged = rows.map(({ what, measured, budget, ok }) =>
-    rowOf([what, measured, budget === 'none' ? '' : budget, budget === 'none' ? '' : ok ? 'ok' : 'MISSED']),
-  );
-  return [rowOf(['what', 'measured', 'budget', '']), rowOf(['---', '---:', '---', '---']), ...judged].join('\n');
+function costTable({ costs }: BenchRecord): string {
+  const cells = costs
+    .filter(({ lines }) => lines === 1_000)
+    .map((cost) => [cost.kind, ...[cost.writes, cost.reads, cost.queue, cost.provider].map((count) => count.toFixed(1)), (cost.dollars * 1_000).toFixed(4)]);
+  return table(['Run', 'Table writes', 'Table reads', 'SQS requests', 'Provider requests', '$ per 1,000 lines'], cells);
 }
 
 const dollars = (value: number): string => `$${value.toPrecision(6).replace(/\.?0+$/, '')}`;
 
 /** The contents of docs/bench, by file name. */
-export function pagesOf(record: BenchRecord): Readonly<Record<string, string>> {
-  const picture = (of: (cost: Cost) => number, title: string, unit: string, text: (value: number) => string): string =>
-    barsOf({
-      title,
-      unit,
-      below: 'lines of the plan',
-      text,
-      series: recordedOf(record).map((kind) => ({
-        name: kind,
-        points: record.costs.filter((cost) => cost.kind === kind).map((cost) => [sizeName(cost.lines), of(cost)] as const),
-      })),
-    });
-  const percent = (what: string): number => Number.parseFloat(record.rows.find((row) => row.what === what)?.measured ?? '0');
-  const bound = record.rows.filter(({ what }) => what.startsWith('scheduling efficiency'));
-  const imports = record.rows.filter(({ what }) => what.startsWith('import '));
-  return {
-    'writes.svg': picture(
-      ({ writes }) => writes,
-      'DynamoDB writes per line',
-      'writes per line',
-      (value) => value.toFixed(1),
-    ),
-    'dollars.svg': picture(
-      (cost) => cost.dollars * 1_000,
-      'Cost of 1,000 lines',
-      'US dollars, list prices',
-      (value) => `$${value.toFixed(3)}`,
-    ),
-    'bound.svg': barsOf({
-      title: 'Scheduling efficiency in simulated time',
-      unit: 'percent of optimal; the budget is 85',
-      below: 'above: N lines, L ms a provider call; below: C at once, chains of K',
-      text: (value) => value.toFixed(0),
-      series: [
-        {
-          name: 'slowest of five',
-          points: bound.map(
-            ({ what }) =>
-              [what.replace('scheduling efficiency, ', '').replace(/N (\d+), L (\d+) ms, C (\d+), K (\d+).*/, '$1 · $2\n$3 · $4'), percent(what)] as const,
-          ),
-        },
-      ],
-    }),
-    'imports.svg': barsOf({
-      title: 'Loading a function in a fresh process',
-      unit: 'times as long as an empty process',
-      below: 'function',
-      text: (value) => value.toFixed(1),
-      series: [
-        { name: 'import', points: imports.map(({ what }) => [what.replace(/^import functions\/([\w-]+).*/, '$1').replace('-', '\n'), percent(what)] as const) },
-      ],
-    }),
-    'README.md': `# Benchmarks
+export const pagesOf = (record: BenchRecord): Readonly<Record<string, string>> => ({
+  'README.md': `# Benchmarks
 
-Measured by \`npm run bench -- --write\` on ${record.date}: ${record.machine}, Node.js ${record.node}, ${record.seed}. Counts are exact and the same on every machine;
-processor time depends on the hardware. \`npm run bench -- --check\` compares a new measurement with the budgets and these counts.
+Measured on ${record.date}: ${record.machine}, Node.js ${record.node}. [results.json](results.json) has every figure.
 
-![writes per line](writes.svg)
+## Against Terraform
 
-![dollars](dollars.svg)
+${comparison(record.rows, 'against Terraform', 'Apply')}
 
-![scheduling efficiency](bound.svg)
+Median wall time and peak resident memory of the main process, in alternating runs from empty state, 50 at a time. Lockkeeper creates
+\`neon.branch\` lines on a loopback server that takes 100 ms to find a branch and 100 ms to create it, and answers other requests at once.
+Terraform creates \`terraform_data\` resources that each run \`sleep 0.2\`. This compares the tools' overhead; a real provider's rate limits dominate large plans.
 
-Scheduling efficiency is the optimal time divided by the measured time. For N lines with k provider calls of L ms each, concurrency C and chains of K lines,
-the optimum is max(⌈N/C⌉·k·L, K·k·L). Code and storage take no simulated time, except in the row with 5 ms per table request.
+## Start-up and large plans
 
-![import times](imports.svg)
+${comparison(record.rows, 'start-up', 'Command')}
+
+Measured in a checkout with a warm compile cache. \`validate\` reads five lines.
+
+${comparison(record.rows, 'scale', 'Apply of 10,000 lines')}
+
+## In an installation
+
+These figures use simulated time, in which only requests take time. None was measured on AWS.
+
+${figures(record.rows, /per table request|^webhook to comment/)}
+
+Scheduling efficiency is the time that the provider requests alone need, divided by the run's time: N lines, L per request, C at a time, in chains of K.
 
 ## Cost per line
 
-Each line has one resource. Figures include the fixed cost of the run. A write unit is a DynamoDB write of 1 KB, a read unit one of 4 KB; SQS counts sends, receives and deletes.
-${asked(record)}Only runs that need approval use the state machine, with at most ten transitions per approval request. *Waits* is I/O time, assuming
-${latency.table} ms per table request, ${latency.queue} ms per message, ${latency.object} ms per object and ${latency.provider} ms per provider call. I/O and processor time are billed at ${memory} GB.
+${costTable(record)}
 
-${costsOf(record)}
-## Prices
+Counted in runs of 1,000 lines with one resource each. *gated* is a create that needs approval. Lambda time is billed at ${memory} GB and assumes
+${latency.table} ms per table request, ${latency.queue} ms per message, ${latency.object} ms per object and ${latency.provider} ms per provider request.
 
-us-east-1, on demand, without free tier, as of November 2026 (\`test/performance/bench/cost/prices.ts\`): DynamoDB ${dollars(prices.write * 1e6)} per million write units and ${dollars(prices.read * 1e6)} per million read units,
+Prices are for us-east-1, on demand, without free tier, as of November 2026 (\`test/performance/bench/cost/prices.ts\`): DynamoDB ${dollars(prices.write * 1e6)} per million write units and ${dollars(prices.read * 1e6)} per million read units,
 SQS ${dollars(prices.queue * 1e6)} per million requests, S3 ${dollars(prices.put * 1e3)} per 1,000 PUT and ${dollars(prices.get * 1e3)} per 1,000 GET, Step Functions ${dollars(prices.transition * 1e3)} per 1,000 transitions, Lambda ${dollars(prices.invocation * 1e6)} per million requests
 and ${dollars(prices.gigabyteSecond)} per GB-second. Excluded: storage, CloudWatch, KMS, EventBridge, CodeBuild, data transfer.
 
-## All measurements
+## Run the benchmarks
 
-${budgetsOf(record)}
+| \`npm run bench --\` | Measures |
+| --- | --- |
+| \`--only terraform --only start-up --only scale\` | The CLI, in about three minutes. Needs \`terraform\`, and Linux for memory. |
+| \`--only terraform --checkout <folder> --runs 1\` | The CLI of another checkout, once |
+| \`--check\` | Counts and simulated time; fails on a missed budget |
+| \`--write\` | Everything, or the parts named with \`--only\`, and updates this page |
 `,
-  };
-}
+});
