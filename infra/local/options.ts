@@ -19,7 +19,7 @@ export interface LocalStackOptions {
   readonly handlers: Readonly<Record<string, HandlerLoader>>;
   /** Values of template parameters; a parameter not named has its default. */
   readonly parameters?: Readonly<Record<string, string>>;
-  /** Keeps table, queues, bucket and secrets below this folder; in memory when absent. One process at a time: see lock-file.ts. */
+  /** Keeps table, queues, bucket and secrets below this folder; in memory when absent. One process at a time. */
   readonly folder?: string;
   /** Variables that every function sees; they win over the template's. */
   readonly environment?: Readonly<Record<string, string>>;

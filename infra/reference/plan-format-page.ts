@@ -129,10 +129,10 @@ export function planFormatPage(registry: OpRegistry): string {
 const sources: Readonly<Record<Scheme, { readonly terminal: string; readonly deployed: string }>> = {
   env: { terminal: 'the variable `NAME`', deployed: 'Secrets Manager: `lockkeeper/<environment>/NAME`' },
   'aws-sm': {
-    terminal: 'the emulator’s `secrets.json`',
+    terminal: 'the state folder’s `secrets.json`',
     deployed: 'Secrets Manager, by name or ARN; `#KEY` selects a JSON property',
   },
-  ssm: { terminal: 'the emulator’s `secrets.json`', deployed: 'Parameter Store, decrypted' },
+  ssm: { terminal: 'the state folder’s `secrets.json`', deployed: 'Parameter Store, decrypted' },
   doppler: { terminal: 'the Doppler CLI', deployed: 'refused' },
   op: { terminal: 'the 1Password CLI', deployed: 'refused' },
 };

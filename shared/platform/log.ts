@@ -8,7 +8,7 @@ import type { Redactor } from '../redact/redactor.ts';
 /** Keys that this format or Powertools owns. A field with one of these names is written with the prefix `field_`. */
 const reserved = new Set(['level', 'time', 'message', 'requestId', 'traceId', 'sampling_rate', 'service', 'timestamp']);
 
-/** The keys and lower-case levels that metric filters, the runbook and the CLI read. */
+/** The keys and lower-case levels that metric filters and the runbook read. */
 class LineFormatter extends LogFormatter {
   formatAttributes({ logLevel, message, lambdaContext, xRayTraceId }: UnformattedAttributes, { time, ...fields }: LogAttributes): LogItem {
     return new LogItem({
@@ -17,7 +17,7 @@ class LineFormatter extends LogFormatter {
   }
 }
 
-/** Powertools sends warnings and errors to stderr. The CLI runs functions in its own process and needs all levels on one stream. */
+/** Powertools sends warnings and errors to stderr. The local emulator runs functions in its own process and needs all levels on one stream. */
 class SingleStreamLogger extends Logger {
   write: ((line: string) => void) | undefined;
 

@@ -57,7 +57,7 @@ function everything(folder: string): string {
 }
 
 describe('two commands in one folder', () => {
-  it('share one emulator, which runs until both finish', async () => {
+  it('share the workers, which run until both finish', async () => {
     const first = await heldApply();
     sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
     const attached = me.start('apply', '--pr', '2', '--json');
