@@ -24,12 +24,15 @@ const endpointsOf = (branch: string): object[] => [{ id: `ep-${branch}`, host: `
  */
 export async function startNeonStub(): Promise<NeonStub> {
   const branches = new Map<string, { id: string; name: string }>([[main.name, main]]);
+  let created = 0;
 
   async function create(request: IncomingMessage): Promise<object> {
     const { name } = ((await json(request)) as { branch: { name: string } }).branch;
     const branch = { id: `br-${name}`, name, parent_id: main.id };
+    const connection = { connection_uri: uriOf(branch.id), connection_parameters: { database: 'neondb', host: `ep-${branch.id}.neon.test` } };
     branches.set(name, branch);
-    return setTimeout(latencyMs, { branch, databases, endpoints: endpointsOf(branch.id), connection_uris: [{ connection_uri: uriOf(branch.id) }] });
+    created += 1;
+    return setTimeout(latencyMs, { branch, databases, endpoints: endpointsOf(branch.id), connection_uris: [connection] });
   }
 
   async function list(search: string | null): Promise<object> {
@@ -48,5 +51,5 @@ export async function startNeonStub(): Promise<NeonStub> {
   const { url, close } = await listenOnLoopback(
     createServer(async (request, response) => response.setHeader('content-type', 'application/json').end(JSON.stringify(await respond(request)))),
   );
-  return { url, close, created: () => branches.size - 1 };
+  return { url, close, created: () => created };
 }
