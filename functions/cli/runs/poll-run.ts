@@ -67,7 +67,7 @@ export async function pollRun(
   const began = Date.now();
   let [counted, woken] = [0, 0];
   let countedPhase = '';
-  let lines: readonly RunLine[] = [];
+  let lineCount = 0;
   for (;;) {
     throwIfInterrupted(signal);
     const session = sessions.current();
@@ -80,14 +80,15 @@ export async function pollRun(
       woken = Date.now();
       await queueStep(session.store, run);
     }
-    if (Date.now() - counted > Math.max(countEveryMs, lines.length) || countedPhase !== `${run.round} ${run.phase}`) {
-      lines = await linesOfPhase(session, run);
+    if (Date.now() - counted > Math.max(countEveryMs, lineCount) || countedPhase !== `${run.round} ${run.phase}`) {
+      const lines = await linesOfPhase(session, run);
+      lineCount = lines.length;
       counted = Date.now();
       countedPhase = `${run.round} ${run.phase}`;
-    }
     const waits = plain(lockWaits(lines).join(' '));
     if (waits === '') progress.show(phaseLabel(run), progressDetail(run, lines));
     else progress.show(waits);
+    }
     await setTimeout(everyMs);
   }
 }

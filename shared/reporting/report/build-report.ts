@@ -28,13 +28,9 @@ function mergedResult(line: RunLine): LineResult {
   return { ...before, status: undone ? 'rolled_back' : before.status, notes, ...left };
 }
 
-function lineReport(line: RunLine, lines: readonly RunLine[], { inputs: all, earlier }: ReportInput): LineReport {
+function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all, earlier }: ReportInput): LineReport {
   const { spec } = line;
-  const { status, changes, outputs, problem, waitingFor, waitingOn, manual, notes } = withRestoreRedeploy(
-    line,
-    withRedeployResult(line, mergedResult(line), lines),
-    lines,
-  );
+  const { status, changes, outputs, problem, waitingFor, waitingOn, manual, notes } = withRestoreRedeploy(line, withRedeployResult(line, mergedResult(line), redeploys), redeploys);
   const [inputs, before] = [all?.get(spec.id), status === 'unchanged' ? earlier?.get(spec.id) : undefined];
   const base = { id: spec.id, adapter: spec.adapter, op: spec.op, status, changes, outputs };
   return {
@@ -130,6 +126,7 @@ const driftOf = (line: RunLine, result: LineResult | undefined): LineDrift => ({
 /** Builds the report of a round, keeping the given line order. */
 export function buildReport(run: Run, input: ReportInput): RunReport {
   const merged = input.lines.map((line) => ({ ...line, result: mergedResult(line) }));
+  const redeploys = input.lines.filter((line) => !isPlanLine(line));
   const results = merged.map(({ result }) => result);
   const reason = input.problem ?? run.problem ?? run.stopping?.problem;
   const problem = reason?.code === 'CANCELLED' ? { hint: cancelledHint(run, results, input.stays), ...reason } : reason;
@@ -150,7 +147,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...(problem && input.status !== 'complete' && input.status !== 'partial' ? { problem } : {}),
     lines: input.lines
       .filter(isPlanLine)
-      .map((line) => lineReport(line, input.lines, input))
+      .map((line) => lineReport(line, redeploys, input))
       .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
     drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
     warnings: collectWarnings(run, merged),

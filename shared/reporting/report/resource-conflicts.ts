@@ -8,8 +8,11 @@ import type { NamedResource, RunLine } from '../../model/run/run-line.ts';
  */
 export function blockConflictingLines(lines: readonly RunLine[]): readonly RunLine[] {
   const refused = new Map<string, Problem>();
+  const declarations = lines.flatMap((line, position) => (line.result?.names ?? []).map(({ identity }) => ({ identity, line, position })));
+  const byIdentity = Map.groupBy(declarations, ({ identity }) => identity);
   for (const [at, later] of lines.entries()) {
-    for (const earlier of lines.slice(0, at)) {
+    const rivals = (later.result?.names ?? []).flatMap(({ identity }) => byIdentity.get(identity) ?? []).filter(({ position }) => position < at);
+    for (const earlier of new Set(rivals.sort((a, b) => a.position - b.position).map(({ line }) => line))) {
       const found = findConflict(earlier, later);
       if (found) refused.set(found.loser.spec.id, refused.get(found.loser.spec.id) ?? conflictProblem(found.label, earlier, later));
     }
