@@ -4,10 +4,13 @@
  * CLI bundle with it. In a checkout, rebuilds a stale bundle first.
  */
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { constants } from 'node:os';
+import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+
+// An ESM import would also load the module's streams and promises.
+const require = createRequire(import.meta.url);
+const { existsSync, readdirSync, statSync } = require('node:fs');
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const bundle = join(root, 'dist', 'cli', 'main.mjs');
@@ -51,7 +54,7 @@ function newerThan(path, time) {
   const found = statSync(path, { throwIfNoEntry: false });
   if (!found) return false;
   if (found.mtimeMs > time) return true;
-  return found.isDirectory() && readdirSync(path).some((name) => newerThan(join(path, name), time));
+  return found.isDirectory() && readdirSync(path).some((name) => !name.endsWith('.test.ts') && newerThan(`${path}/${name}`, time));
 }
 
 function build(node) {
@@ -69,5 +72,5 @@ function run(node) {
     console.error(`${node} cannot be started: ${error.message}`);
     process.exit(1);
   });
-  child.on('exit', (code, signal) => process.exit(code ?? 128 + (constants.signals[signal] ?? 0)));
+  child.on('exit', (code, signal) => process.exit(code ?? 128 + (require('node:os').constants.signals[signal] ?? 0)));
 }

@@ -1,4 +1,3 @@
-import http from 'node:http';
 import { proxySettings } from '../../shared/policy/proxy-settings.ts';
 import type { Context } from './model/context.ts';
 
@@ -6,6 +5,7 @@ import type { Context } from './model/context.ts';
 export function followProxyVariables(environment: Context['environment'], note: (text: string) => void): void {
   const settings = proxySettings(environment);
   if (!settings) return;
+  const http = process.getBuiltinModule('node:http');
   if (typeof http.setGlobalProxyFromEnv !== 'function') {
     note(`Node.js ${process.versions.node} may ignore HTTPS_PROXY: use 24.14 or newer.`);
     return;
