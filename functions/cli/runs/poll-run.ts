@@ -85,9 +85,9 @@ export async function pollRun(
       lineCount = lines.length;
       counted = Date.now();
       countedPhase = `${run.round} ${run.phase}`;
-    const waits = plain(lockWaits(lines).join(' '));
-    if (waits === '') progress.show(phaseLabel(run), progressDetail(run, lines));
-    else progress.show(waits);
+      const waits = plain(lockWaits(lines).join(' '));
+      if (waits === '') progress.show(phaseLabel(run), progressDetail(run, lines));
+      else progress.show(waits);
     }
     await setTimeout(everyMs);
   }

@@ -30,7 +30,11 @@ function mergedResult(line: RunLine): LineResult {
 
 function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all, earlier }: ReportInput): LineReport {
   const { spec } = line;
-  const { status, changes, outputs, problem, waitingFor, waitingOn, manual, notes } = withRestoreRedeploy(line, withRedeployResult(line, mergedResult(line), redeploys), redeploys);
+  const { status, changes, outputs, problem, waitingFor, waitingOn, manual, notes } = withRestoreRedeploy(
+    line,
+    withRedeployResult(line, mergedResult(line), redeploys),
+    redeploys,
+  );
   const [inputs, before] = [all?.get(spec.id), status === 'unchanged' ? earlier?.get(spec.id) : undefined];
   const base = { id: spec.id, adapter: spec.adapter, op: spec.op, status, changes, outputs };
   return {

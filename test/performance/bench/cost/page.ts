@@ -56,6 +56,13 @@ Measured in a checkout with a warm compile cache. \`validate\` reads five lines.
 
 ${comparison(record.rows, 'scale', 'Apply of 10,000 lines')}
 
+## Terraform stacks
+
+${figures(record.rows, /^stacks: /)}
+
+Each root has one \`terraform_data\` resource. Overhead is \`lockkeeper apply\` minus Terraform's own \`init\`, \`plan\` and \`apply\`.
+\`when_changed\` is measured by applying after an edit to one of 20 roots.
+
 ## In an installation
 
 These figures use simulated time, in which only requests take time. None was measured on AWS.
