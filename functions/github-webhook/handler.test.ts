@@ -84,3 +84,14 @@ it('accepts a rotated secret and refuses the old one after five minutes', async 
   expect((await deliver(old)).statusCode).toBe(401);
   expect((await deliver(secret)).statusCode).toBe(202);
 });
+
+it('reads the secret again soon after rejecting a signature', async () => {
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const start = Date.now() + 900_000;
+  const now = vi.spyOn(Date, 'now').mockReturnValue(start);
+  expect((await deliver('the secret of a new App')).statusCode).toBe(401);
+  secret = 'the secret of a new App';
+  expect((await deliver()).statusCode).toBe(401);
+  now.mockReturnValue(start + 3_000);
+  expect((await deliver()).statusCode).toBe(202);
+});

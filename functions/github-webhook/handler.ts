@@ -13,8 +13,10 @@ import { type WebhookPorts, webhook } from './webhook.ts';
 const WRITE_TIMEOUT_MS = 3_000;
 /** Lambda reuses a process for hours. A rotated secret takes effect after this long at most. */
 const SECRET_TTL_MS = 300_000;
+/** A rejected signature often means a new secret: GitHub pings a new App's webhook before `setup` can store its secret. */
+const TTL_AFTER_REJECTION_MS = 3_000;
 
-const secrets = new Map<string, { readonly value: string; readonly until: number }>();
+const secrets = new Map<string, { readonly value: string; until: number }>();
 
 /** The webhook secret, cached and registered with the invocation's redactor. */
 async function loadSecret(environment: Environment, redactor: Redactor): Promise<string> {
@@ -37,6 +39,11 @@ function createPorts(environment: Environment, { log, redactor }: Logging): Webh
 }
 
 /** GitHub's webhooks, behind an HTTP API (payload format 2.0). */
-export const handler = lambdaHandler((event: APIGatewayProxyEventV2, context) => webhook(createPorts(process.env, context))(event, context), {
-  statusCode: 503,
-});
+export const handler = lambdaHandler(
+  async (event: APIGatewayProxyEventV2, context) => {
+    const response = await webhook(createPorts(process.env, context))(event, context);
+    if (response.statusCode === 401) for (const secret of secrets.values()) secret.until = Math.min(secret.until, systemClock.now() + TTL_AFTER_REJECTION_MS);
+    return response;
+  },
+  { statusCode: 503 },
+);
