@@ -27,7 +27,14 @@ interface Positional {
   readonly help: string;
 }
 
-const groups = { main: 'Main commands:', approvals: 'Approvals and freezes:', drift: 'Drift:', inspect: 'Inspection:', runs: 'Recovery and cleanup:' };
+const groups = {
+  installation: 'Installation in AWS:',
+  main: 'Main commands:',
+  approvals: 'Approvals and freezes:',
+  drift: 'Drift:',
+  inspect: 'Inspection:',
+  runs: 'Recovery and cleanup:',
+};
 
 const run: Positional = { field: 'run', usage: '<run>', help: 'run id, or a prefix of it' };
 const digest: Positional = { field: 'digest', usage: '<digest>', help: 'plan digest, or at least its first 12 characters' };
@@ -43,6 +50,13 @@ export function parsePositiveInteger(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('It must be a positive integer.');
 }
+
+const between =
+  (min: number, max: number) =>
+  (text: string): number => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
+  };
 
 const reconcile = flag('--reconcile', 'overwrite changes made outside Lockkeeper').default(false);
 const recreate = repeatable('--recreate <line>', 'delete and recreate the resources of this line');
@@ -62,6 +76,14 @@ const toolOutput = {
   examples: ['5d41402abc4b network'],
   access: 'read',
   load: async () => (await import('./commands/tool-output.ts')).toolOutputCommand,
+} satisfies CommandSpec;
+
+const secrets = {
+  group: groups.installation,
+  summary: 'List or set the secrets that plans use in an installation',
+  examples: ['list', 'set production/VERCEL_TOKEN'],
+  access: 'read',
+  load: async () => (await import('./commands/secrets.ts')).secretsCommand,
 } satisfies CommandSpec;
 
 /** The top-level commands, in the order of `--help`. A command's module is loaded only when it runs. */
@@ -258,8 +280,39 @@ export const commands = {
   },
   'tool-output': toolOutput,
   words: { ...toolOutput, summary: 'Alias of tool-output' },
+  setup: {
+    group: groups.installation,
+    summary: 'Install or update Lockkeeper in your AWS account',
+    details:
+      'Deploys, registers the GitHub App, stores secrets and runs doctor. Run it again to resume. With --sim, it rehearses on MiniStack and prints a first receipt.',
+    options: [
+      flag('--yes', 'deploy without confirmation and accept the defaults'),
+      flag('--dry-run', 'show the resources and their cost, and change nothing'),
+      flag('--repositories <list>', 'allowed repositories: owner/name or owner/*, comma-separated (default: the git remote)'),
+      flag('--secrets-prefix <prefix>', 'prefix of secret names (default: derived from the stack name)'),
+      flag('--control-concurrency <number>', 'control steps processed at once').argParser(between(2, 1000)),
+      flag('--line-concurrency <number>', 'lines processed at once').argParser(between(2, 1000)),
+      flag('--github-url <url>', 'GitHub Enterprise URL'),
+      flag('--github-owner <account>', 'account that owns the App (default: owner of the first repository)'),
+      flag('--github-app-name <name>', 'name of the new App'),
+      flag('--github-app-id <id>', 'use this existing App; needs --secret-from github-private-key=VARIABLE').argParser(parsePositiveInteger),
+      flag('--replace-github-app', 'replace the stored App or its private key'),
+      flag('--slack', 'connect Slack'),
+      flag('--no-slack', 'do not offer Slack'),
+      flag('--replace-slack', 'replace the stored Slack credentials'),
+      repeatable('--secret-from <name=VARIABLE>', 'read <environment>/<NAME>, slack-bot-token, slack-signing-secret or github-private-key from a variable'),
+      flag('--skip-secrets', 'do not ask for missing secrets'),
+      flag('--no-browser', 'print links without opening them'),
+      flag('--callback-port <port>', 'loopback port for GitHub’s redirect (default: any free port)').argParser(between(1024, 65_535)),
+      flag('--wait-timeout <seconds>', 'how long to wait for each step in the browser (default: 900)').argParser(parsePositiveInteger),
+    ],
+    examples: ['', '--sim', '--yes --repositories acme/storefront --secret-from preview/VERCEL_TOKEN=VERCEL_TOKEN'],
+    access: 'read',
+    load: async () => (await import('./commands/setup.ts')).setupCommand,
+  },
+  secrets,
   doctor: {
-    group: groups.inspect,
+    group: groups.installation,
     summary: 'Check a deployed installation and suggest fixes',
     examples: ['--stack Lockkeeper'],
     access: 'read',
@@ -328,6 +381,14 @@ export const commands = {
 /** Every command and subcommand, by its full name. */
 export const commandTable = {
   ...commands,
+  'secrets list': { ...secrets, summary: 'List stored secrets and those that your plans still need', examples: ['', '--env production'] },
+  'secrets set': {
+    ...secrets,
+    summary: 'Store a secret from a hidden prompt or stdin',
+    arguments: [{ field: 'secretName', usage: '<name>', help: '<environment>/<NAME>, or NAME with --env' }],
+    options: [flag('--replace', 'overwrite an existing value without asking')],
+    examples: ['preview/VERCEL_TOKEN', 'STRIPE_KEY --env production --replace'],
+  },
   'drift ingest': {
     group: groups.drift,
     summary: 'Convert the output of another tool to drift records',

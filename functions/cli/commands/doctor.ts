@@ -10,7 +10,7 @@ import type { Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 
 /** Hashes the Lambda bundles that belong to this CLI, in the package or in the checkout's dist/. */
-function localCodeHash(): string | undefined {
+export function localCodeHash(): string | undefined {
   const places = ['../functions', '../../../dist/functions'].map((place) => fileURLToPath(new URL(place, import.meta.url)));
   return places.map(codeHash).find((hash) => hash !== undefined);
 }

@@ -86,6 +86,6 @@ function validateEnvironments(plan: Plan, input: Selector): { environments: Envi
 }
 
 /** Gives every `ctx` variable a value, so that a plan for pull requests can be validated anywhere. */
-function placeholderRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Selector): ReleaseContext {
+export function placeholderRelease(environment: string, { branch = 'branch', sha = '0'.repeat(40), pr = 1 }: Partial<Selector>): ReleaseContext {
   return { environment, scope: `pr-${pr}`, branch, sha, pullRequest: pr };
 }

@@ -28,8 +28,7 @@ export interface AwsProbes extends Probes {
 }
 
 /** Creates the probes with the caller's AWS credentials and region. Every secret they read is registered for masking. */
-export function awsProbes(environment: Environment, redactor: Redactor): AwsProbes {
-  const settings = awsClientSettings(environment);
+export function awsProbes(environment: Environment, redactor: Redactor, settings = awsClientSettings(environment)): AwsProbes {
   const clients = {
     formation: new CloudFormationClient(settings),
     builds: new CodeBuildClient(settings),
@@ -41,7 +40,6 @@ export function awsProbes(environment: Environment, redactor: Redactor): AwsProb
     sns: new SNSClient(settings),
     sqs: new SQSClient({ ...settings, useQueueUrlAsEndpoint: !environment['AWS_ENDPOINT_URL'] }),
   };
-  const send = githubSend({ baseUrl: environment['GITHUB_API_URL'] || GITHUB_API_URL, clock: systemClock, redact: redactor.mask });
   return {
     stack: (name) => describe(clients.formation, name),
     scheduleState: (name) => scheduleState(clients.scheduler, name),
@@ -55,7 +53,7 @@ export function awsProbes(environment: Environment, redactor: Redactor): AwsProb
     secretNames: (prefix) => secretNames(clients.secrets, prefix),
     iamDetails: () => iamDetails(clients.iam),
     ping: (url) => ping(webhookAddress(url, environment['AWS_ENDPOINT_URL'])),
-    app: (key) => githubApp(key, send),
+    app: (key, baseUrl = environment['GITHUB_API_URL'] || GITHUB_API_URL) => githubApp(key, githubSend({ baseUrl, clock: systemClock, redact: redactor.mask })),
     slackTeam: (botToken) => slackChat({ baseUrl: environment['SLACK_API_URL'] || SLACK_API_URL, botToken, clock: systemClock, redact: redactor.mask }).team(),
     close: () => {
       for (const client of Object.values(clients)) client.destroy();
@@ -69,7 +67,14 @@ async function describe(client: CloudFormationClient, StackName: string): Promis
     if (!stack) return undefined;
     const outputs = (stack.Outputs ?? []).map(({ OutputKey, OutputValue }) => [String(OutputKey), String(OutputValue)]);
     const parameters = (stack.Parameters ?? []).map(({ ParameterKey, ParameterValue }) => [String(ParameterKey), String(ParameterValue)]);
-    return { status: String(stack.StackStatus), outputs: Object.fromEntries(outputs), parameters: Object.fromEntries(parameters) };
+    // lockkeeper/cdk has no allow-list parameter and reports the list as an output.
+    for (const [name, value] of outputs) if (name === 'AllowedRepositories') parameters.push(['Repositories', String(value)]);
+    return {
+      status: String(stack.StackStatus),
+      description: stack.Description ?? '',
+      outputs: Object.fromEntries(outputs),
+      parameters: Object.fromEntries(parameters),
+    };
   } catch (error) {
     // CloudFormation reports both a missing stack and an invalid name as ValidationError.
     if (error instanceof Error && error.name === 'ValidationError') return undefined;
@@ -110,7 +115,7 @@ async function subscriptions(client: SNSClient, TopicArn: string): Promise<numbe
   return Number(Attributes['SubscriptionsConfirmed'] ?? 0);
 }
 
-async function secretNames(client: SecretsManagerClient, prefix: string): Promise<string[]> {
+export async function secretNames(client: SecretsManagerClient, prefix: string): Promise<string[]> {
   const names: string[] = [];
   for await (const { SecretList = [] } of paginateListSecrets({ client }, { Filters: [{ Key: 'name', Values: [prefix] }] })) {
     names.push(...SecretList.flatMap(({ Name }) => (Name?.startsWith(prefix) ? [Name] : [])));

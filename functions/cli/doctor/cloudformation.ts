@@ -31,7 +31,7 @@ export interface CliVersion {
   readonly code?: string | undefined;
 }
 
-const deploy = 'Deploy this version: `npx cdk deploy`.';
+const deploy = 'Deploy this version with `lockkeeper setup` or `npx cdk deploy`, whichever created it.';
 
 /** Checks the CloudFormation stack's status, outputs, version and allow-list. */
 export function stackFindings(name: string, stack: StackDescription | undefined, own: CliVersion): Finding[] {
@@ -40,7 +40,7 @@ export function stackFindings(name: string, stack: StackDescription | undefined,
       failure(
         'stack',
         `CloudFormation stack ${name} was not found in this account and region`,
-        'Check AWS_PROFILE and AWS_REGION, or deploy it: docs/guides/deploy.md.',
+        'Check AWS_PROFILE and AWS_REGION, or run `lockkeeper setup`. See docs/guides/deploy.md.',
       ),
     ];
   const missing = neededOutputs.filter((output) => !stack.outputs[output]);

@@ -6,6 +6,7 @@ import type { Resolution } from '../../../shared/secrets/source.ts';
 export interface StackDescription {
   /** For example `UPDATE_COMPLETE`. */
   readonly status: string;
+  readonly description?: string;
   readonly outputs: Readonly<Record<string, string>>;
   readonly parameters: Readonly<Record<string, string>>;
 }
@@ -38,7 +39,7 @@ export interface Probes {
   iamDetails(): Promise<readonly GetAccountAuthorizationDetailsResponse[]>;
   /** Posts an unsigned `ping` and returns the HTTP status. */
   ping(webhookUrl: string): Promise<number>;
-  app(key: AppKey): GithubApp;
+  app(key: AppKey, apiUrl?: string): GithubApp;
   /** The workspace that a bot token belongs to. */
   slackTeam(botToken: string): Promise<string>;
 }

@@ -34,7 +34,7 @@ export async function runChecks(
     ...found,
     ...secrets.findings,
     ...(await attempt('webhook', async () => [webhookFinding(await probes.ping(webhookUrl), webhookUrl)])),
-    ...(app ? await attempt('GitHub App', () => appFindings(probes.app(app), { webhookUrl, list, now })) : [appNotChecked]),
+    ...(app ? await attempt('GitHub App', () => appFindings(probes.app(app, outputs['GithubApiUrl']), { webhookUrl, list, now })) : [appNotChecked]),
     ...(await attempt('Slack', () => slackFindings(probes, { id: String(outputs['SlackSecretName']), url: String(outputs['SlackInteractionsUrl']) }))),
     ...(await attempt('CLI API', async () => [await cliApiFinding(probes, outputs['CliApiUrl'])])),
     await tableWritersFinding(probes, String(outputs['TableName'])),
@@ -48,7 +48,7 @@ export async function runChecks(
   ];
 }
 
-const appNotChecked = failure('GitHub App', 'not checked, because the App’s secret is unusable', 'Set the secret, then run doctor again.');
+const appNotChecked = failure('GitHub App', 'not checked, because the App’s secret is unusable', 'Run `lockkeeper setup` to register the App.');
 
 const tryWith =
   (mask: (text: string) => string) =>

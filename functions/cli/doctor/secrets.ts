@@ -33,7 +33,7 @@ export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Re
       read.app,
       () => typeof key === 'object',
       typeof key === 'string' ? key : '',
-      'Set it to {"appId": "…", "privateKey": "-----BEGIN…"}. See docs/guides/deploy.md.',
+      'Run `lockkeeper setup`, with --replace-github-app if a value is stored. See docs/guides/deploy.md.',
     ),
   ];
   for (const name of ['fingerprint-key', 'sealing-key']) {
@@ -62,7 +62,7 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
     return environment && secret && deeper.length === 0 ? [{ environment, secret }] : [];
   });
   if (places.length === 0) {
-    const remedy = 'Create a secret for each provider that your plans use. See docs/guides/deploy.md.';
+    const remedy = 'Run `lockkeeper secrets set` for each provider that your plans use. See docs/guides/deploy.md.';
     return failure(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
   }
   const environments = Map.groupBy(places, ({ environment }) => environment);
@@ -88,7 +88,7 @@ function isKey(value: string): boolean {
 }
 
 /** Returns the key or an error message. Parser errors are dropped because they may quote the secret. */
-function parseAppKey(value: string): AppKey | string {
+export function parseAppKey(value: string): AppKey | string {
   const { appId, privateKey } = fieldsOf(value);
   if (typeof appId !== 'string' && typeof appId !== 'number') return 'it must be JSON with an "appId"';
   if (typeof privateKey !== 'string') return 'it must be JSON with a "privateKey"';

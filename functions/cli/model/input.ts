@@ -2,6 +2,7 @@ import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { Engine, Read } from '../../../shared/drift/format/record.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { RunOptions } from '../../../shared/model/run/run.ts';
+import type { SetupFlags } from './setup-flags.ts';
 
 /** The commands that start a run. */
 export type RunCommand = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover';
@@ -11,7 +12,7 @@ export type VerdictCommand = 'approve' | 'reject';
 export type FreezeCommand = 'freeze' | 'unfreeze';
 
 /** The parsed flags and arguments of any command. `command-table.ts` describes each one. */
-export interface Invocation {
+export interface Invocation extends SetupFlags {
   readonly command: string;
   /** A run id or prefix. */
   readonly run?: string;

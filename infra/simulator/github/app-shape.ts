@@ -35,7 +35,7 @@ export function appShape(scene: SimContext): Json {
     name: app.slug,
     description: null,
     external_url: 'https://acme.example',
-    html_url: `https://github.com/apps/${app.slug}`,
+    html_url: `${scene.urls.github}/apps/${app.slug}`,
     created_at: iso(founded),
     updated_at: iso(founded),
     permissions,

@@ -1,6 +1,8 @@
 import type { SimContext } from '../state/world.ts';
 import type { SimRequest, SimResponse } from '../wire/message.ts';
+import { route } from '../wire/router.ts';
 import { githubError } from './errors.ts';
+import { registrationRoutes } from './registration.ts';
 import { codeloadPath } from './tarball.ts';
 
 /** GitHub allows ten minutes, plus one for clock drift. */
@@ -8,7 +10,7 @@ const maxJwtSeconds = 660;
 
 /** Returns an authentication error, if any. App routes require a JWT. Others accept any token except an expired installation token. */
 export function refuseGitHub(request: SimRequest, scene: SimContext): SimResponse | undefined {
-  if (request.path.startsWith(codeloadPath)) return undefined;
+  if (request.path.startsWith(codeloadPath) || route(registrationRoutes, request.method, request.path)) return undefined;
   const [, token] = /^(?:bearer|token) (\S+)$/i.exec(request.headers['authorization'] ?? '') ?? [];
   if (token === undefined) return githubError(401, 'Requires authentication');
   const forApp = request.path === '/app' || request.path.startsWith('/app/') || /^\/(repos\/[^/]+\/[^/]+|repositories\/\d+)\/installation$/.test(request.path);

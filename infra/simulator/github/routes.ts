@@ -55,6 +55,7 @@ import { getTimeline } from './merge-queue.ts';
 import { pageOf } from './pages.ts';
 import { getPermission } from './permission.ts';
 import { pullShape, pullsWith, simplePullShape } from './pulls.ts';
+import { registrationRoutes, updateHookConfig } from './registration.ts';
 import { fullRepositoryShape } from './repository-shape.ts';
 import type { Repository } from './state.ts';
 import { download, getTarball } from './tarball.ts';
@@ -94,10 +95,14 @@ const inRepository: Record<string, InRepository> = {
 };
 
 export const githubRoutes: Routes<SimContext> = {
+  ...registrationRoutes,
   'POST /graphql': graphql,
+  // Enterprise Server's path.
+  'POST /api/graphql': graphql,
   'GET /codeload/:owner/:repo/legacy.tar.gz/:sha': download,
   'GET /app': getApp,
   'GET /app/hook/config': getHookConfig,
+  'PATCH /app/hook/config': updateHookConfig,
   'GET /app/installations': listInstallations,
   'GET /app/hook/deliveries': listDeliveries,
   'POST /app/hook/deliveries/:delivery/attempts': requestRedelivery,

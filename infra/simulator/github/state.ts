@@ -2,6 +2,10 @@
 export interface GitHubState {
   readonly app: { readonly id: number; readonly slug: string; readonly installationId: number };
   hook?: { readonly url: string };
+  /** Set by the manifest flow or through the API. */
+  webhookSecret?: string;
+  /** A submitted manifest whose code has not been exchanged yet. */
+  registration?: { readonly code: string; readonly webhookUrl: string; readonly expires: number };
   readonly repositories: Repository[];
   teams?: Team[];
   /** Webhook delivery attempts, oldest first. `askedAgain` lists pending redeliveries. */

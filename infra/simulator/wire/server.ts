@@ -101,7 +101,9 @@ async function read(backend: Backend, message: IncomingMessage): Promise<SimRequ
   const url = new URL(message.url ?? '/', 'http://sim');
   const headers: Record<string, string | undefined> = {};
   for (const [name, value] of Object.entries(message.headers)) headers[name] = Array.isArray(value) ? value.join(', ') : value;
-  const path = url.pathname.startsWith(`${backend.prefix}/`) ? url.pathname.slice(backend.prefix.length) : url.pathname;
+  // GitHub also responds under Enterprise Server's base path.
+  const prefix = backend.provider === 'github' ? '/api/v3' : backend.prefix;
+  const path = url.pathname.startsWith(`${prefix}/`) ? url.pathname.slice(prefix.length) : url.pathname;
   return { method: message.method ?? 'GET', path, query: url.searchParams, headers, text, body: parsed(text), params: {} };
 }
 

@@ -11,8 +11,15 @@ export const variableOfOutput = {
   ControlQueueUrl: 'CONTROL_QUEUE_URL',
 } as const;
 
+export interface AwsClientSettings {
+  readonly region?: string;
+  readonly endpoint?: string;
+  readonly credentials?: { accessKeyId: string; secretAccessKey: string };
+  readonly requestHandler?: { httpsAgent: { proxyEnv: ProxySettings } };
+}
+
 /** Region and proxy settings for an SDK client. The SDK resolves everything else as usual. */
-export function awsClientSettings(environment: Environment): { region?: string; requestHandler?: { httpsAgent: { proxyEnv: ProxySettings } } } {
+export function awsClientSettings(environment: Environment): AwsClientSettings {
   const region = environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION'];
   const proxyEnv = proxySettings(environment);
   return { ...(region ? { region } : {}), ...(proxyEnv ? { requestHandler: { httpsAgent: { proxyEnv } } } : {}) };

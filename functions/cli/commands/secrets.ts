@@ -1,0 +1,74 @@
+import { isUtf8 } from 'node:buffer';
+import { buffer } from 'node:stream/consumers';
+import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { withAwsErrors } from '../backends/remote/aws-problem.ts';
+import { awsClientSettings, outputsOf } from '../backends/remote/outputs.ts';
+import { prefixOf } from '../doctor/secrets.ts';
+import type { Context } from '../model/context.ts';
+import type { Input } from '../model/input.ts';
+import type { CommandResult } from '../model/result.ts';
+import { confirm, createPrompt } from '../output/prompt.ts';
+import { isPlanSecret, readNeededSecrets } from '../secrets/needed-secrets.ts';
+import { createSecretStore, type SecretStore } from '../secrets/secret-store.ts';
+import { selectStack } from '../setup/select-stack.ts';
+
+type SecretsInput = Input<never, 'secretName' | 'replace'>;
+
+/** `secrets set` if a name is given, otherwise `secrets list`. Neither reads a stored value. */
+export async function secretsCommand(input: SecretsInput, context: Context): Promise<CommandResult> {
+  const stack = await selectStack(input, context.cwd);
+  const client = new SecretsManagerClient(awsClientSettings(context.environment));
+  return withAwsErrors(async () => {
+    const outputs = await outputsOf(stack, context.environment);
+    const store = createSecretStore(client, prefixOf(String(outputs['WebhookSecretName'])), context.redactor);
+    const result = await (input.secretName === undefined ? listSecrets : setSecret)(store, input, context);
+    return { ...result, document: { stack, ...result.document } };
+  }).finally(() => client.destroy());
+}
+
+export async function listSecrets(store: SecretStore, input: SecretsInput, context: Context): Promise<CommandResult> {
+  const needed = readNeededSecrets(input, context);
+  const stored = (await store.names()).filter((name) => isPlanSecret(name) && (input.env === undefined || name.startsWith(`${input.env}/`)));
+  const secrets = [...new Set([...stored, ...needed.keys()])].sort().map((name) => ({ name, stored: stored.includes(name), needed: needed.has(name) }));
+  const hint = secrets.length > 0 && secrets.every((secret) => secret.stored) ? '' : 'Store a secret with `lockkeeper secrets set <environment>/<NAME>`.\n';
+  return {
+    exit: 0,
+    document: { secrets },
+    text: ({ paint }) => {
+      const rows = secrets.map((secret) => `${secret.stored ? paint('done', 'set    ') : paint('bad', 'missing')}  ${secret.name}\n`);
+      return `${rows.join('') || 'No secrets are stored.\n'}${hint}`;
+    },
+  };
+}
+
+export async function setSecret(store: SecretStore, input: SecretsInput, context: Context): Promise<CommandResult> {
+  const name = qualifiedName(input, context);
+  const prompt = createPrompt(context);
+  const value = prompt ? await prompt(`Value of ${name} (hidden): `, { hidden: true }) : await readPipedValue(context);
+  const replaced = !(await store.create(name, value));
+  if (replaced) {
+    if (!input.replace && !(prompt && (await confirm(prompt, `${name} already exists. Replace it?`))))
+      throw new LockkeeperError({ code: 'USAGE', message: `${name} already exists and was not changed.`, hint: 'Add --replace to overwrite it.' });
+    await store.update(name, value);
+  }
+  return { exit: 0, document: { name, replaced }, text: () => `${replaced ? 'Replaced' : 'Stored'} ${name}. The next run uses it.\n` };
+}
+
+/** An invalid argument is not quoted, because it may contain the value. */
+function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: Context): string {
+  const name = secretName.includes('/') ? secretName : `${env ?? (environment['LOCKKEEPER_CTX_ENV'] || 'preview')}/${secretName}`;
+  if (!isPlanSecret(name)) {
+    const message = 'Name the secret as NAME or <environment>/NAME, where NAME has only letters, digits and underscores.';
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.' });
+  }
+  if (env !== undefined && !name.startsWith(`${env}/`)) throw new LockkeeperError({ code: 'USAGE', message: `${name} conflicts with --env ${env}.` });
+  return name;
+}
+
+/** Drops one trailing newline, which `echo` and editors add. */
+async function readPipedValue({ stdin }: Context): Promise<string> {
+  const bytes = stdin ? await buffer(stdin()) : Buffer.alloc(0);
+  if (!isUtf8(bytes)) throw new LockkeeperError({ code: 'USAGE', message: 'The value is not UTF-8 text.', hint: 'Encode it first, for example with base64.' });
+  return bytes.toString().replace(/\r?\n$/, '');
+}

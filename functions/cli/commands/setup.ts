@@ -1,0 +1,34 @@
+import { spawn } from 'node:child_process';
+import { awsClientSettings } from '../backends/remote/outputs.ts';
+import type { Context } from '../model/context.ts';
+import type { CommandResult } from '../model/result.ts';
+import { createPrompt } from '../output/prompt.ts';
+import { readNeededSecrets } from '../secrets/needed-secrets.ts';
+import { runSetup } from '../setup/run-setup.ts';
+import { selectStack } from '../setup/select-stack.ts';
+import type { SetupInput } from '../setup/session.ts';
+import { readSuppliedSecrets } from '../setup/supplied-secrets.ts';
+
+/** Installs or updates Lockkeeper in the caller's AWS account. With `--sim`, rehearses this on MiniStack. */
+export async function setupCommand(input: SetupInput, context: Context): Promise<CommandResult> {
+  if (input.sim) return (await import('../setup/trial/trial.ts')).runTrial(input, context);
+  const stack = await selectStack(input, context.cwd);
+  const supplied = readSuppliedSecrets(input, context);
+  const prompt = createPrompt(context);
+  const open = (purpose: string, url: string): void => {
+    context.reporter.note(`${purpose}:\n  ${url}`);
+    if (prompt && input.browser !== false) openBrowser(url);
+  };
+  const session = { ...context, input, stack, supplied, prompt, open, needed: readNeededSecrets(input, context) };
+  const result = await runSetup(session, awsClientSettings(context.environment));
+  if (!result.outputs || result.problem) return result;
+  const next = `Next: open a pull request that contains ${input.plan}, then run \`lockkeeper receipt --stack ${stack} --pr <number>\`.\n`;
+  return { ...result, text: (screen) => `${result.text(screen)}\n${next}` };
+}
+
+/** A failure is ignored, because the URL is also printed. */
+function openBrowser(url: string): void {
+  spawn(process.platform === 'darwin' ? 'open' : 'xdg-open', [url], { stdio: 'ignore', detached: true })
+    .on('error', () => undefined)
+    .unref();
+}

@@ -1,0 +1,22 @@
+/** The flags of `setup` and `secrets`. command-table.ts describes each. */
+export interface SetupFlags {
+  readonly repositories?: string;
+  readonly secretsPrefix?: string;
+  readonly controlConcurrency?: number;
+  readonly lineConcurrency?: number;
+  readonly githubUrl?: string;
+  readonly githubOwner?: string;
+  readonly githubAppName?: string;
+  readonly githubAppId?: number;
+  readonly callbackPort?: number;
+  readonly browser?: boolean;
+  readonly slack?: boolean;
+  /** `name=VARIABLE` pairs. */
+  readonly secretFrom?: readonly string[];
+  readonly skipSecrets?: boolean;
+  readonly replaceGithubApp?: boolean;
+  readonly replaceSlack?: boolean;
+  /** The argument of `secrets set`. */
+  readonly secretName?: string;
+  readonly replace?: boolean;
+}

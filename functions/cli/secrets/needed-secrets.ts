@@ -1,0 +1,63 @@
+import { registry } from '../../../shared/adapters/registry.ts';
+import { problemOf } from '../../../shared/errors/error.ts';
+import type { Plan, ProviderBlock } from '../../../shared/model/config/plan.ts';
+import type { Policy } from '../../../shared/model/config/policy.ts';
+import { activateLines } from '../../../shared/plan/activate.ts';
+import { defaultPlanPath, planSpellings } from '../../../shared/plan/plan-path.ts';
+import { environmentPolicy, policyOf } from '../../../shared/policy/policy.ts';
+import { credentialsOf } from '../../../shared/runtime/line-call.ts';
+import { parseReference } from '../../../shared/secrets/reference.ts';
+import { readPlanFile } from '../checkout/plan-file.ts';
+import { readPolicyFile } from '../checkout/policy-file.ts';
+import { placeholderRelease } from '../commands/validate.ts';
+import type { Context } from '../model/context.ts';
+import type { Selector } from '../model/input.ts';
+
+/** Maps `<environment>/<NAME>` to the page on which the credential is created, if the adapter names one. */
+export type NeededSecrets = ReadonlyMap<string, string | undefined>;
+
+/** Whether a name has the form `<environment>/<NAME>`, which rules out Lockkeeper's own keys. */
+export function isPlanSecret(name: string): boolean {
+  const [, variable] = /^\w[\w.-]*\/(.+)$/.exec(name) ?? [];
+  return variable !== undefined && parseReference(`env://${variable}`) !== undefined;
+}
+
+/** Collects what the repository's plans need. A plan that cannot be read is reported and skipped. */
+export function readNeededSecrets({ plan, env }: Pick<Selector, 'plan' | 'env'>, { cwd, reporter }: Pick<Context, 'cwd' | 'reporter'>): NeededSecrets {
+  const skip = (reason: string): [] => {
+    reporter.note(`The list of required secrets may be incomplete: ${reason}`);
+    return [];
+  };
+  const { policy = policyOf(), problems: [problem] = [] } = readPolicyFile(cwd) ?? {};
+  if (problem) skip(problem.message);
+  const paths = planSpellings(defaultPlanPath).includes(plan) ? policy.plans.map(({ path }) => (path === defaultPlanPath ? plan : path)) : [plan];
+  const needed = paths.flatMap((path) => {
+    try {
+      return [...secretsOfPlan(readPlanFile(cwd, path).plan, policy)];
+    } catch (error) {
+      return skip(problemOf(error).message);
+    }
+  });
+  return new Map(needed.filter(([name]) => env === undefined || name.startsWith(`${env}/`)));
+}
+
+/** Lists provider credentials, their read-only counterparts, and the `env://` secrets of lines and tool jobs. */
+export function secretsOfPlan(plan: Plan, policy: Policy = policyOf()): NeededSecrets {
+  const needed = new Map<string, string | undefined>();
+  for (const environment of plan.environments) {
+    const { readCredentials, stacks } = environmentPolicy(policy, environment);
+    const lines = activateLines(plan, placeholderRelease(environment, {}), registry);
+    for (const address of [...lines.flatMap((line) => line.secrets), ...Object.values(stacks?.secrets ?? {})]) {
+      const reference = parseReference(address);
+      if (reference?.scheme === 'env') needed.set(`${environment}/${reference.name}`, undefined);
+    }
+    const credentials = lines.flatMap((line) => {
+      const op = registry.find(line.adapter, line.op);
+      return op ? credentialsOf(op, line.provider as ProviderBlock) : [];
+    });
+    for (const { variable, createAt } of credentials) {
+      for (const name of [variable, readCredentials[variable] ?? variable]) needed.set(`${environment}/${name}`, createAt);
+    }
+  }
+  return needed;
+}

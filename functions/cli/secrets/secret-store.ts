@@ -1,0 +1,50 @@
+import { CreateSecretCommand, GetSecretValueCommand, PutSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
+import type { Redactor } from '../../../shared/redact/redactor.ts';
+import { secretNames } from '../doctor/aws-probes.ts';
+
+/** An installation's secrets, named without their prefix: `github-app`, `preview/VERCEL_TOKEN`. */
+export interface SecretStore {
+  names(): Promise<string[]>;
+  /** Undefined only if there is no value. An unreadable secret throws, so that no caller overwrites it as empty. */
+  read(name: string): Promise<string | undefined>;
+  /** Returns false, and changes nothing, if the secret exists. */
+  create(name: string, value: string): Promise<boolean>;
+  update(name: string, value: string): Promise<void>;
+}
+
+/** The limit of Secrets Manager. */
+const MAX_BYTES = 65_536;
+
+/** Every value is registered for masking. The SDK's idempotency tokens make its retries of a write safe. */
+export function createSecretStore(client: SecretsManagerClient, prefix: string, redactor: Redactor): SecretStore {
+  const checked = (name: string, value: string): string => {
+    if (value.trim() === '' || Buffer.byteLength(value) > MAX_BYTES)
+      throw new LockkeeperError({ code: 'USAGE', message: `The value of ${name} must not be empty or larger than 64 KiB. Nothing was stored.` });
+    redactor.register(value, name);
+    return value;
+  };
+  const ignore = (name: string, expected?: string) => (error: Error) => {
+    if (exceptionName(error) === expected) return undefined;
+    if (exceptionName(error) !== 'InvalidRequestException') throw error;
+    const hint = `If it is scheduled for deletion, run \`aws secretsmanager restore-secret --secret-id ${prefix}/${name}\`.`;
+    throw new LockkeeperError({ code: 'STACK_INCOMPLETE', message: `The secret ${prefix}/${name} cannot be used: ${error.message}`, hint });
+  };
+  return {
+    names: async () => (await secretNames(client, `${prefix}/`)).map((name) => name.slice(prefix.length + 1)),
+    async read(name) {
+      const found = await client.send(new GetSecretValueCommand({ SecretId: `${prefix}/${name}` })).catch(ignore(name, 'ResourceNotFoundException'));
+      const value = found?.SecretString ?? Buffer.from(found?.SecretBinary ?? []).toString();
+      if (value) redactor.register(value, name);
+      return value || undefined;
+    },
+    async create(name, value) {
+      const command = new CreateSecretCommand({ Name: `${prefix}/${name}`, SecretString: checked(name, value) });
+      return (await client.send(command).catch(ignore(name, 'ResourceExistsException'))) !== undefined;
+    },
+    async update(name, value) {
+      await client.send(new PutSecretValueCommand({ SecretId: `${prefix}/${name}`, SecretString: checked(name, value) })).catch(ignore(name));
+    },
+  };
+}

@@ -1,0 +1,80 @@
+import { checkSetting, defaultSecretsPrefix } from '../../../../infra/settings.ts';
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
+import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
+import { githubApiUrl } from '../../../../shared/platform/github/urls.ts';
+import { findRemote } from '../../checkout/remote.ts';
+import { buildQuotaFinding } from '../../doctor/build-quota.ts';
+import { fitConcurrency } from '../../doctor/concurrency.ts';
+import type { Probes, StackDescription } from '../../doctor/probes.ts';
+import { prefixOf } from '../../doctor/secrets.ts';
+import { ask, type SetupSession } from '../session.ts';
+
+export interface Settings {
+  readonly secretsPrefix: string;
+  readonly githubApiUrl: string;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+export const settingsOf = ({ outputs, parameters }: StackDescription): Settings => ({
+  secretsPrefix: prefixOf(String(outputs['WebhookSecretName'])),
+  githubApiUrl: outputs['GithubApiUrl'] ?? GITHUB_API_URL,
+  parameters,
+});
+
+/** Applies the flags to an installation's settings. @throws LockkeeperError USAGE for a change that would lose a key. */
+export function updatedSettings(session: SetupSession, current: Settings): Settings {
+  const settings = withFlags(session, current);
+  if (settings.secretsPrefix !== current.secretsPrefix) {
+    const message = `${session.stack} uses the prefix ${current.secretsPrefix}. Changing it would replace the encryption keys.`;
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Leave out --secrets-prefix.' });
+  }
+  if (settings.githubApiUrl !== current.githubApiUrl && !session.input.replaceGithubApp) {
+    const message = `${session.stack} uses ${current.githubApiUrl}. Another GitHub site needs another App.`;
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Add --replace-github-app, or leave out --github-url.' });
+  }
+  return settings;
+}
+
+/** Chooses the settings of a new installation from the flags, the git remote and the account's quotas. */
+export async function initialSettings(session: SetupSession, probes: Probes): Promise<Settings> {
+  const limits = await checkQuotas(session, probes);
+  const remote = await findRemote(session.cwd).catch(() => undefined);
+  const question = 'Repositories that may use Lockkeeper, comma-separated';
+  const repositories = session.input.repositories ?? (await ask(session, question, '--repositories', remote && `${remote.owner}/${remote.name}`));
+  const name = session.stack.toLowerCase();
+  return withFlags(session, {
+    // A name such as `prod` alone would give the controller access to unrelated secrets under prod/.
+    secretsPrefix: name.startsWith(defaultSecretsPrefix) ? name : `${defaultSecretsPrefix}-${name}`,
+    githubApiUrl: session.environment['GITHUB_API_URL'] || GITHUB_API_URL,
+    parameters: { Repositories: checkSetting('repositories', repositories, '--repositories'), ...limits },
+  });
+}
+
+function withFlags({ input }: SetupSession, base: Settings): Settings {
+  return {
+    secretsPrefix: checkSetting('secretsPrefix', input.secretsPrefix ?? base.secretsPrefix, '--secrets-prefix'),
+    githubApiUrl: input.githubUrl === undefined ? base.githubApiUrl : githubApiUrl(input.githubUrl),
+    parameters: {
+      ...base.parameters,
+      ...(input.repositories !== undefined && { Repositories: checkSetting('repositories', input.repositories, '--repositories') }),
+      ...(input.controlConcurrency && { ControlConcurrency: String(input.controlConcurrency) }),
+      ...(input.lineConcurrency && { LineConcurrency: String(input.lineConcurrency) }),
+    },
+  };
+}
+
+/** Reports the CodeBuild and Lambda quotas, and returns lower concurrency parameters if the defaults do not fit. */
+async function checkQuotas({ reporter }: SetupSession, probes: Probes): Promise<Record<string, string>> {
+  const builds = await buildQuotaFinding(probes.buildQuota);
+  reporter.note(`Quota: ${builds.says}. ${builds.remedy ?? ''}`.trimEnd());
+  try {
+    const quota = await probes.concurrency();
+    const fit = fitConcurrency(quota, {});
+    reporter.note(`Quota: the account may run ${quota} Lambda functions at once${fit ? ', so the default concurrency is lowered' : ''}.`);
+    return fit ? { ControlConcurrency: String(fit.control), LineConcurrency: String(fit.lines) } : {};
+  } catch (error) {
+    reporter.note(`Quota: the Lambda quota could not be read (${exceptionName(error)}). Using the default concurrency.`);
+    return {};
+  }
+}

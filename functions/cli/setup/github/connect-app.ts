@@ -1,0 +1,120 @@
+import { problemOf } from '../../../../shared/errors/error.ts';
+import { githubApp } from '../../../../shared/platform/github/app.ts';
+import type { AppKey } from '../../../../shared/platform/github/as-app.ts';
+import { configureWebhook, convertManifest, type RegisteredApp, readInstallUrl } from '../../../../shared/platform/github/registration.ts';
+import type { GithubSend } from '../../../../shared/platform/github/send.ts';
+import { entriesOf } from '../../doctor/cloudformation.ts';
+import { parseAppKey } from '../../doctor/secrets.ts';
+import type { SecretStore } from '../../secrets/secret-store.ts';
+import { ask, browserSeconds, type SetupSession, setupFailed, waitFor } from '../session.ts';
+import { githubKeyInput } from '../supplied-secrets.ts';
+import { runManifestFlow } from './manifest-server.ts';
+
+export interface GithubTarget {
+  readonly store: SecretStore;
+  readonly send: GithubSend;
+  readonly site: string;
+  readonly webhookUrl: string;
+  /** The allow-list, comma-separated. */
+  readonly repositories: string;
+}
+
+/**
+ * The key and the webhook secret belong in two secrets, but GitHub returns them only once. So one write stores both, and the webhook secret
+ * then moves to its own place. `null` means that GitHub must be given the installation's webhook secret instead.
+ */
+interface StoredApp extends AppKey {
+  readonly pendingWebhookSecret?: string | null;
+}
+
+const MAX_NAME_LENGTH = 34;
+const replaceHint = 'Add --replace-github-app to replace it.';
+const importHint = `If GitHub lists the App, generate a private key there and add --github-app-id <id> --secret-from ${githubKeyInput}=VARIABLE. Otherwise run the command again.`;
+
+/** Keeps, imports or registers the GitHub App, then waits until it is installed. */
+export async function connectGithubApp(session: SetupSession, target: GithubTarget): Promise<void> {
+  const stored = await target.store.read('github-app');
+  const key = (session.input.replaceGithubApp ? undefined : await keepApp(session, target, stored)) ?? (await importApp(session, target));
+  if (key) {
+    if (await isInstalled(key, target)) return;
+    session.open('Install the GitHub App in your repositories', await readInstallUrl(key, target.send));
+    return waitForInstallation(session, target, key);
+  }
+  const app = await registerApp(session, target, stored);
+  session.reporter.note(`Stored the App’s private key and webhook secret. Install the App in your repositories:\n  ${app.installUrl}`);
+  return waitForInstallation(session, target, app.key);
+}
+
+async function keepApp({ reporter, redactor }: SetupSession, target: GithubTarget, stored: string | undefined): Promise<AppKey | undefined> {
+  if (stored === undefined) return undefined;
+  const key = parseAppKey(stored);
+  if (typeof key === 'string') throw setupFailed(`The stored GitHub App cannot be used: ${key}.`, replaceHint);
+  redactor.register(key.privateKey, 'github-app');
+  await syncWebhookSecret(target, JSON.parse(stored) as StoredApp);
+  reporter.note(`Kept the stored GitHub App ${key.appId}. --replace-github-app replaces it.`);
+  return key;
+}
+
+async function importApp({ input, supplied, reporter }: SetupSession, target: GithubTarget): Promise<AppKey | undefined> {
+  if (input.githubAppId === undefined) return undefined;
+  const key = parseAppKey(JSON.stringify({ appId: String(input.githubAppId), privateKey: supplied.get(githubKeyInput) }));
+  if (typeof key === 'string') throw setupFailed(`The GitHub App was not stored: ${key}.`);
+  const { url } = await githubApp(key, target.send).hook();
+  if (url && url !== target.webhookUrl && !input.replaceGithubApp)
+    throw setupFailed(`GitHub App ${key.appId} already has the webhook URL ${url}.`, replaceHint);
+  const app = { ...key, pendingWebhookSecret: null };
+  await target.store.update('github-app', JSON.stringify(app));
+  await syncWebhookSecret(target, app);
+  reporter.note(`Stored the private key of GitHub App ${key.appId} and set its webhook.`);
+  return key;
+}
+
+async function registerApp(session: SetupSession, target: GithubTarget, previous: string | undefined): Promise<RegisteredApp> {
+  const { input, redactor } = session;
+  const { store, site, webhookUrl } = target;
+  const entries = entriesOf(target.repositories.toLowerCase());
+  const owners = entries.flatMap((entry) => entry.split('/').slice(0, -1));
+  const owner = input.githubOwner ?? (await ask(session, 'GitHub account that will own the App', '--github-owner', owners[0]));
+  const name = input.githubAppName ?? `${session.stack}-${owner}`.toLowerCase().slice(0, MAX_NAME_LENGTH);
+  const isPublic = owners.some((other) => other !== owner.toLowerCase());
+  // With `*`, anyone could install a public App and use the installation's secrets.
+  if (isPublic && entries.includes('*'))
+    throw setupFailed('An App for several accounts is public, so * would allow every repository on GitHub.', 'Remove * from --repositories.');
+  if (isPublic) session.reporter.note('The App will be public, because other accounts must install it. Repositories outside the allow-list are still refused.');
+  return runManifestFlow(session, { site, owner, name, webhookUrl, homepage: `${site}/${encodeURIComponent(owner)}`, public: isPublic }, async (code) => {
+    redactor.register(code, 'github-app');
+    if ((await store.read('github-app')) !== previous) throw setupFailed('Another setup has stored a GitHub App in the meantime. That App was kept.');
+    const lost = (error: unknown): never => {
+      throw setupFailed(`The new App’s private key was not stored: ${problemOf(error).message}`, importHint);
+    };
+    const registered = await convertManifest(target.send, code).catch(lost);
+    for (const value of [registered.key.privateKey, registered.webhookSecret]) if (value) redactor.register(value, 'github-app');
+    const app = { ...registered.key, pendingWebhookSecret: registered.webhookSecret };
+    await store.update('github-app', JSON.stringify(app)).catch(lost);
+    await syncWebhookSecret(target, app);
+    return registered;
+  });
+}
+
+async function syncWebhookSecret({ store, send, webhookUrl }: GithubTarget, { pendingWebhookSecret, ...key }: StoredApp): Promise<void> {
+  if (pendingWebhookSecret === undefined) return;
+  if (pendingWebhookSecret === null) {
+    const secret = await store.read('github-webhook');
+    if (!secret) throw setupFailed('The installation has no webhook secret.', 'Run `lockkeeper doctor`.');
+    await configureWebhook(key, send, { url: webhookUrl, secret });
+  } else await store.update('github-webhook', pendingWebhookSecret);
+  await store.update('github-app', JSON.stringify(key));
+}
+
+async function isInstalled(key: AppKey, { send }: GithubTarget): Promise<boolean> {
+  try {
+    return (await githubApp(key, send).installations()).length > 0;
+  } catch (error) {
+    const { code, message } = problemOf(error);
+    throw code === 'PROVIDER_AUTH' || code === 'PROVIDER_NOT_FOUND' ? setupFailed(`GitHub does not accept App ${key.appId}: ${message}`, replaceHint) : error;
+  }
+}
+
+async function waitForInstallation(session: SetupSession, target: GithubTarget, key: AppKey): Promise<void> {
+  await waitFor(session, 'the GitHub App to be installed', browserSeconds(session), async () => (await isInstalled(key, target)) || undefined);
+}

@@ -1,0 +1,66 @@
+import { statusOf } from '../../../shared/platform/aws/aws-errors.ts';
+import { systemClock } from '../../../shared/platform/clock.ts';
+import { githubSend } from '../../../shared/platform/github/send.ts';
+import { githubSiteUrl } from '../../../shared/platform/github/urls.ts';
+import { explainAwsError } from '../backends/remote/aws-problem.ts';
+import type { AwsClientSettings } from '../backends/remote/outputs.ts';
+import { localCodeHash } from '../commands/doctor.ts';
+import type { Finding } from '../doctor/finding.ts';
+import type { StackDescription } from '../doctor/probes.ts';
+import { doctorResult } from '../doctor/report.ts';
+import { runChecks } from '../doctor/run-checks.ts';
+import type { CommandResult } from '../model/result.ts';
+import { type Account, openAccount } from './deploy/account.ts';
+import { deploy } from './deploy/deploy.ts';
+import { readSetupPackage } from './deploy/package.ts';
+import { settingsOf } from './deploy/settings.ts';
+import { connectGithubApp } from './github/connect-app.ts';
+import { storePlanSecrets } from './plan-secrets.ts';
+import { type SetupSession, setupFailed, stopIfInterrupted } from './session.ts';
+import { connectSlack } from './slack.ts';
+
+export interface SetupResult extends CommandResult {
+  /** The stack's outputs. Absent after a preview. */
+  readonly outputs?: StackDescription['outputs'];
+}
+
+/** Deploys, connects GitHub and Slack, stores the plans' secrets and runs the checks of `doctor`. */
+export async function runSetup(session: SetupSession, settings: AwsClientSettings): Promise<SetupResult> {
+  let account: Account | undefined;
+  try {
+    account = await openAccount(session, settings);
+    session.reporter.note(`Using AWS account ${account.id} in ${account.region} as ${account.caller}.`);
+    const { installed, action, summary } = await deploy(session, account, readSetupPackage());
+    const document = { stack: session.stack, account: account.id, region: account.region, action, ...summary };
+    if (!installed || session.input.dryRun) return { exit: 0, document: { ...document, dryRun: true }, text: () => 'Nothing was changed.\n' };
+    const result = doctorResult(session.stack, await configure(session, account, installed));
+    return { ...result, document: { ...document, outputs: installed.outputs, ...result.document }, outputs: installed.outputs };
+  } catch (thrown) {
+    const error = explainAwsError(thrown);
+    throw error instanceof Error && statusOf(error) ? setupFailed(`AWS returned ${error.name}: ${error.message}`) : error;
+  } finally {
+    session.reporter.progress.clear();
+    account?.close();
+  }
+}
+
+async function configure(session: SetupSession, { probes, secrets }: Account, installed: StackDescription): Promise<Finding[]> {
+  const { stack, version, redactor } = session;
+  const { secretsPrefix, githubApiUrl, parameters } = settingsOf(installed);
+  const store = secrets(secretsPrefix);
+  stopIfInterrupted(session);
+  await connectGithubApp(session, {
+    store,
+    send: githubSend({ baseUrl: githubApiUrl, clock: systemClock, redact: redactor.mask }),
+    site: githubSiteUrl(githubApiUrl),
+    webhookUrl: String(installed.outputs['WebhookUrl']),
+    repositories: parameters['Repositories'] ?? '',
+  });
+  await connectSlack(session, store, probes, String(installed.outputs['SlackInteractionsUrl']));
+  const planSecrets = await storePlanSecrets(session, store);
+  stopIfInterrupted(session);
+  session.reporter.progress.show('Running doctor');
+  const findings = await runChecks(probes, { stack, version, code: localCodeHash(), now: Date.now() }, redactor.mask);
+  // Doctor does not read the plans, and the listing it uses can lag behind new secrets by minutes.
+  return findings.map((finding) => (finding.check === planSecrets.check ? planSecrets : finding));
+}

@@ -1,0 +1,84 @@
+import { randomInt, randomUUID } from 'node:crypto';
+import { browse } from '../../../../infra/simulator/browser.ts';
+import { demo, demoSeed } from '../../../../infra/simulator/seed.ts';
+import { type Sim, startSim } from '../../../../infra/simulator/sim.ts';
+import { registry } from '../../../../shared/adapters/registry.ts';
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import type { Plan } from '../../../../shared/model/config/plan.ts';
+import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
+import { readPlan } from '../../../../shared/plan/read.ts';
+import { renderTerminal } from '../../../../shared/render/terminal/terminal.ts';
+import type { Context } from '../../model/context.ts';
+import type { CommandResult } from '../../model/result.ts';
+import { secretsOfPlan } from '../../secrets/needed-secrets.ts';
+import { runSetup } from '../run-setup.ts';
+import { type SetupInput, type SetupSession, setupFailed } from '../session.ts';
+import { withMinistack } from './ministack.ts';
+import { releasePullRequest } from './pull-request.ts';
+
+const samplePlan = `version: 1
+providers:
+  neon: { project: ${demo.neonProject} }
+  vercel: { project: ${demo.vercelProjectName} }
+changes:
+  - { id: database, adapter: neon, op: branch, environments: [preview] }
+  - id: variables
+    adapter: vercel
+    op: env
+    environments: [preview]
+    values:
+      DATABASE_URL: { from: database.connection_string }
+      STRIPE_KEY: { secret: env://STRIPE_KEY }
+`;
+
+const region = 'us-east-1';
+const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
+
+/** `setup --sim`: runs the real steps against MiniStack and the simulator, then releases a sample pull request. */
+export async function runTrial(input: SetupInput, context: Context): Promise<CommandResult> {
+  if (input.repositories || input.githubUrl || input.githubAppId || input.secretFrom || input.slack || input.replaceSlack)
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: '--sim uses a simulated repository, App and secrets, and no Slack.',
+      hint: 'Run `lockkeeper setup --sim` alone.',
+    });
+  return withMinistack(context, async (endpoint) => {
+    // A new repository id keeps a long-running MiniStack from confusing this trial with an earlier one.
+    const sim = await startSim({ state: JSON.parse(JSON.stringify(demoSeed()).replaceAll(String(demo.repositoryId), String(randomInt(1e8, 1e9)))) });
+    try {
+      const session = trialSession(input, context, sim, endpoint);
+      const result = await runSetup(session, { endpoint, region, credentials });
+      if (!result.outputs || result.problem) return result;
+      context.reporter.note(`Opening a pull request with this plan:\n\n${samplePlan}`);
+      const receipt = await releasePullRequest(session, sim, result.outputs, samplePlan);
+      if (receipt.status !== 'complete') throw setupFailed(`The sample run ended as ${receipt.status}. ${receipt.problem?.message ?? ''}`);
+      const next = 'That is the receipt of the simulated pull request. To install in your AWS account, run `lockkeeper setup`.\n';
+      return { exit: 0, document: { ...result.document, receipt }, text: (screen) => [result.text(screen), renderTerminal(receipt, screen), next].join('\n') };
+    } finally {
+      await sim.stop();
+    }
+  });
+}
+
+function trialSession(input: SetupInput, context: Context, { urls }: Sim, endpoint: string): SetupSession {
+  const needed = secretsOfPlan(readPlan(Buffer.from(samplePlan), defaultPlanPath, registry).plan as Plan);
+  return {
+    ...context,
+    environment: {
+      AWS_ENDPOINT_URL: endpoint,
+      AWS_REGION: region,
+      AWS_ACCESS_KEY_ID: credentials.accessKeyId,
+      AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
+    },
+    input: { ...input, yes: true, repositories: `${demo.owner}/${demo.repository}`, githubUrl: urls.github, replaceGithubApp: true },
+    stack: 'Lockkeeper-Trial',
+    needed,
+    supplied: new Map([...needed.keys()].map((name) => [name, `simulated-${randomUUID()}`])),
+    prompt: undefined,
+    open(purpose, url) {
+      context.reporter.note(`${purpose}: confirmed by a simulated user.`);
+      browse(url).catch((error: Error) => context.reporter.note(`The simulated browser failed: ${error.message}`));
+    },
+    functionVariables: { NEON_API_URL: urls.neon, VERCEL_API_URL: urls.vercel },
+  };
+}

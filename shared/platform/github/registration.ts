@@ -1,0 +1,48 @@
+/** Registers a GitHub App: https://docs.github.com/apps/sharing-github-apps/registering-a-github-app-from-a-manifest */
+import { z } from 'zod';
+import { appEvents, appPermissions } from './app-permissions.ts';
+import { type AppKey, asApp, sendAsApp } from './as-app.ts';
+import { type GithubSend, parseGithubResponse } from './send.ts';
+
+export interface AppRegistration {
+  readonly name: string;
+  readonly homepage: string;
+  readonly webhookUrl: string;
+  /** A private App can be installed only in the account that owns it. */
+  readonly public: boolean;
+}
+
+export const appManifest = (app: AppRegistration, redirectUrl: string): object => ({
+  name: app.name,
+  url: app.homepage,
+  public: app.public,
+  hook_attributes: { url: app.webhookUrl, active: true },
+  redirect_url: redirectUrl,
+  default_permissions: appPermissions,
+  default_events: appEvents,
+});
+
+const appPage = z.object({ html_url: z.url({ protocol: /^https?$/ }) });
+const conversion = appPage.extend({ id: z.number(), pem: z.string(), webhook_secret: z.string().nullable() });
+const installPage = ({ html_url }: z.infer<typeof appPage>): string => `${html_url}/installations/new`;
+
+export interface RegisteredApp {
+  readonly key: AppKey;
+  readonly webhookSecret: string | null;
+  readonly installUrl: string;
+}
+
+/** Exchanges the one-time code for the new App's credentials. GitHub returns them only once. */
+export async function convertManifest(send: GithubSend, code: string): Promise<RegisteredApp> {
+  const route = 'POST /app-manifests/{code}/conversions';
+  const app = parseGithubResponse(await send({ route, displayName: route, parameters: { code }, idempotent: false }), conversion, route);
+  return { key: { appId: String(app.id), privateKey: app.pem }, webhookSecret: app.webhook_secret, installUrl: installPage(app) };
+}
+
+/** Returns the page on which an owner installs the App. */
+export const readInstallUrl = async (key: AppKey, send: GithubSend): Promise<string> => installPage(await asApp(key, send)('GET /app', {}, appPage));
+
+export async function configureWebhook(key: AppKey, send: GithubSend, hook: { readonly url: string; readonly secret: string }): Promise<void> {
+  // Octokit takes a top-level `url` parameter as the request's URL.
+  await sendAsApp(key, send)('PATCH /app/hook/config', { data: { ...hook, content_type: 'json', insecure_ssl: '0' } });
+}
