@@ -27,7 +27,7 @@ folder=$(mktemp -d)
 # A separate process group, so that stopping MiniStack also stops its function workers.
 set -m
 env -i HOME="$folder" TMPDIR="$folder" PATH="$root/node_modules/.bin:$PATH" \
-  BIND_HOST=127.0.0.1 MINISTACK_HOST=127.0.0.1 GATEWAY_PORT="$port" LAMBDA_EXECUTOR=local \
+  BIND_HOST=127.0.0.1 MINISTACK_HOST=127.0.0.1 GATEWAY_PORT="$port" LAMBDA_EXECUTOR=local AWS_EC2_METADATA_DISABLED=true \
   "$venv/bin/ministack" >"$folder/ministack.log" 2>&1 </dev/null &
 ministack=$!
 set +m
@@ -58,5 +58,5 @@ if ! answers; then
 fi
 
 code=0
-AWS_ENDPOINT_URL=$url LOCKKEEPER_REQUIRE_ENDPOINT=1 "$@" || code=$?
+PATH=$PATH:$venv/bin AWS_ENDPOINT_URL=$url AWS_EC2_METADATA_DISABLED=true LOCKKEEPER_REQUIRE_ENDPOINT=1 "$@" || code=$?
 exit "$code"

@@ -1,0 +1,84 @@
+/** A new user's path from the packed tarball: empty account, setup, pull request, receipt, and then a CDK app of their own. */
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { cloned } from '../../../functions/cli/checkout/clone.fixture.ts';
+import { freeLoopbackUrl } from '../../../functions/cli/setup/trial/ministack.ts';
+import { releasePullRequest } from '../../../functions/cli/setup/trial/pull-request.ts';
+import { browse } from '../../../infra/simulator/browser.ts';
+import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import { type Endpoint, variablesOf } from '../endpoint.ts';
+import { deployOwnApp } from './own-app.ts';
+import { createUser, installPackage, type User } from './user.ts';
+
+const CANARY = 'canary-setup-5f1c9e7a3b8d';
+const neonPlan =
+  'version: 1\nproviders: { neon: { project: calm-river-12345678 } }\nchanges: [{ id: db, adapter: neon, op: branch, environments: [preview] }]\n';
+const notesPlan =
+  'version: 1\nproviders: { notes: { notebook: n1 } }\nchanges: [{ id: hello, adapter: notes, op: note, title: Hello, text: { secret: env://TEXT } }]\n';
+
+type Outputs = Record<string, string>;
+
+/** @throws Error at the first step that fails. */
+export async function testPackage(endpoint: Endpoint, folder: string): Promise<void> {
+  const sim = await startSim();
+  const stack = `guided-${randomBytes(3).toString('hex')}`;
+  const clone = cloned({ 'release.plan.yaml': neonPlan, 'lockkeeper.yaml': `version: 1\nstack: ${stack}\n` });
+  const user = createUser(endpoint, folder, clone.folder);
+  try {
+    await step('pack and install', () => installPackage(folder));
+    await step('setup --sim, up to the first receipt', async () =>
+      user.expect('setup --sim', { ok: true, receipt: { status: 'complete', managed: 3 } }, { env: { AWS_ENDPOINT_URL: await freeLoopbackUrl() } }),
+    );
+    const outputs = await step('setup, killed, resumed and updated', () => setUp(user, sim));
+    await step('secrets set and list', () => manageSecrets(user));
+    await step('take over with lockkeeper/cdk', async () => {
+      await deployOwnApp(endpoint, folder, stack, sim);
+      await user.expect('setup', { ok: true, action: 'none', outputs: { TableName: outputs['TableName'], AllowedRepositories: 'acme/*' } });
+    });
+    await step('release with a custom adapter', async () => {
+      await releasePullRequest({ stack, environment: variablesOf(endpoint), signal: new AbortController().signal }, sim, outputs, notesPlan);
+      await user.expect(`receipt --pr 1 --stack ${stack}`, { ok: true, receipt: { status: 'complete', managed: 1 } });
+      assert.deepEqual(JSON.parse(sim.requests({ provider: 'rest' }).find(({ method }) => method === 'POST')?.body ?? '{}'), {
+        title: 'Hello',
+        text: `${CANARY}-new`,
+      });
+    });
+    assert.equal(sim.requests().filter(({ path }) => path.endsWith('/conversions')).length, 1, 'one App is registered');
+    assert.doesNotMatch(user.printed.join(''), new RegExp(`${CANARY}|PRIVATE KEY|${sim.state().github.webhookSecret}`));
+  } finally {
+    clone.remove();
+    await sim.stop();
+  }
+}
+
+async function setUp(user: User, sim: Sim): Promise<Outputs> {
+  const setup = `setup --yes --github-url ${sim.urls.github} --wait-timeout 120 --secret-from preview/NEON_API_KEY=VALUE`;
+  const env = { VALUE: CANARY };
+  const link = /http:\S+state=\w{48}/;
+  await user.expect('setup --dry-run', { ok: true, action: 'create', dryRun: true });
+  await user.expect(setup, {}, { env, when: [/CREATE_IN_PROGRESS|Deployed/, (_, child) => child.kill('SIGKILL')] });
+  await user.expect(setup, { ok: true, action: 'none' }, { env, when: [link, browse] });
+  const repositories = 'acme/storefront,acme/api';
+  const { outputs } = await user.expect(`setup --yes --repositories ${repositories}`, { ok: true, action: 'update', checks: [{ says: repositories }] });
+  return outputs as Outputs;
+}
+
+async function manageSecrets(user: User): Promise<void> {
+  await user.expect('secrets set NOTES_TOKEN', { name: 'preview/NOTES_TOKEN' }, { stdin: `token-${CANARY}` });
+  await user.expect('secrets set preview/TEXT', { replaced: false }, { stdin: CANARY });
+  await user.expect('secrets set preview/TEXT --replace', { replaced: true }, { stdin: `${CANARY}-new\n` });
+  await user.expect('secrets set preview/TEXT', { error: { code: 'USAGE' } }, { stdin: CANARY });
+  await user.expect('secrets list', {
+    secrets: [
+      { name: 'preview/NEON_API_KEY', stored: true, needed: true },
+      { name: 'preview/TEXT', needed: false },
+    ],
+  });
+}
+
+async function step<T>(name: string, work: () => Promise<T>): Promise<T> {
+  const start = performance.now();
+  const result = await work();
+  console.log(`  ✓ ${name}: ${((performance.now() - start) / 1000).toFixed(1)} s`);
+  return result;
+}
