@@ -32,5 +32,5 @@ export interface SetupPackage {
 /** Values in the packaged template that `lockkeeper setup` replaces. */
 export const placeholders = { secretsPrefix: '__SECRETS_PREFIX__', githubApiUrl: '__GITHUB_API_URL__', codeBucket: 'lockkeeper-code-bucket-placeholder' };
 
-/** Marks the CloudFormation stacks whose template `lockkeeper setup` may replace. */
+/** Lets `lockkeeper setup` recognize its own stack after a failed creation. */
 export const setupDescription = 'Lockkeeper: release control plane, deployed by lockkeeper setup';

@@ -7,6 +7,7 @@ import { awsClientSettings, outputsOf } from '../backends/remote/outputs.ts';
 import { prefixOf } from '../doctor/secrets.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
+import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { confirm, createPrompt } from '../output/prompt.ts';
 import { isPlanSecret, readNeededSecrets } from '../secrets/needed-secrets.ts';
@@ -67,8 +68,10 @@ function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: 
 }
 
 /** Drops one trailing newline, which `echo` and editors add. */
-async function readPipedValue({ stdin }: Context): Promise<string> {
+async function readPipedValue({ stdin, signal }: Context): Promise<string> {
   const bytes = stdin ? await buffer(stdin()) : Buffer.alloc(0);
+  // Ctrl-C also stops the command that feeds the pipe, which may leave half a value.
+  if (signal.aborted) throw new Interrupted(undefined, 'Nothing was stored.');
   if (!isUtf8(bytes)) throw new LockkeeperError({ code: 'USAGE', message: 'The value is not UTF-8 text.', hint: 'Encode it first, for example with base64.' });
   return bytes.toString().replace(/\r?\n$/, '');
 }

@@ -6,7 +6,7 @@ import { type SetupSession, setupFailed } from './session.ts';
 import { slackInputs } from './supplied-secrets.ts';
 
 /** The history scopes let Lockkeeper find its own message after a lost response. */
-export const slackManifest = (interactionsUrl: string): object => ({
+const slackManifest = (interactionsUrl: string): object => ({
   display_information: { name: 'Lockkeeper', description: 'Requests approval for releases' },
   features: { bot_user: { display_name: 'Lockkeeper', always_online: true } },
   oauth_config: { scopes: { bot: ['chat:write', 'channels:history', 'groups:history'] } },

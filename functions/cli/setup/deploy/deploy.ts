@@ -23,7 +23,7 @@ const MAX_DEPLOY_SECONDS = 3_600;
 /** Creates or updates the CloudFormation stack after confirmation. A stack that was deployed another way is left as it is. */
 export async function deploy(session: SetupSession, account: Account, packaged: SetupPackage): Promise<Deployment> {
   const found = await waitUntilStable(session, account);
-  if (found && found.description !== setupDescription) return keepForeignStack(session, found);
+  if (found && !isDeployedBySetup(found)) return keepForeignStack(session, found);
   // A rolled-back creation leaves an empty stack that can only be deleted.
   const current = found?.status === 'ROLLBACK_COMPLETE' ? undefined : found;
   if (current) checkUpdatable(session, current);
@@ -49,6 +49,10 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   await account.startDeployment(action, session.stack, templateUrl, settings.parameters);
   return { action, summary, installed: await waitForSuccess(session, account) };
 }
+
+/** Only setup adds `TemplateHash`. A failed creation has no outputs, so its description decides. */
+const isDeployedBySetup = ({ outputs, description }: StackDescription): boolean =>
+  Object.keys(outputs).length > 0 ? Boolean(outputs['TemplateHash']) : description === setupDescription;
 
 /** Replacing the template of a CDK app's stack would drop its adapters, its VPC and any other resources in it. */
 function keepForeignStack(session: SetupSession, found: StackDescription): Deployment {

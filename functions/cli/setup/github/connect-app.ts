@@ -19,12 +19,9 @@ export interface GithubTarget {
   readonly repositories: string;
 }
 
-/**
- * The key and the webhook secret belong in two secrets, but GitHub returns them only once. So one write stores both, and the webhook secret
- * then moves to its own place. `null` means that GitHub must be given the installation's webhook secret instead.
- */
+/** The key is stored first, because GitHub returns it only once. The flag stays until GitHub and the installation have the same webhook secret. */
 interface StoredApp extends AppKey {
-  readonly pendingWebhookSecret?: string | null;
+  readonly webhookPending?: true;
 }
 
 const MAX_NAME_LENGTH = 34;
@@ -50,7 +47,7 @@ async function keepApp({ reporter, redactor }: SetupSession, target: GithubTarge
   const key = parseAppKey(stored);
   if (typeof key === 'string') throw setupFailed(`The stored GitHub App cannot be used: ${key}.`, replaceHint);
   redactor.register(key.privateKey, 'github-app');
-  await syncWebhookSecret(target, JSON.parse(stored) as StoredApp);
+  if ((JSON.parse(stored) as StoredApp).webhookPending) await syncWebhookSecret(target, key);
   reporter.note(`Kept the stored GitHub App ${key.appId}. --replace-github-app replaces it.`);
   return key;
 }
@@ -62,9 +59,8 @@ async function importApp({ input, supplied, reporter }: SetupSession, target: Gi
   const { url } = await githubApp(key, target.send).hook();
   if (url && url !== target.webhookUrl && !input.replaceGithubApp)
     throw setupFailed(`GitHub App ${key.appId} already has the webhook URL ${url}.`, replaceHint);
-  const app = { ...key, pendingWebhookSecret: null };
-  await target.store.update('github-app', JSON.stringify(app));
-  await syncWebhookSecret(target, app);
+  await storeApp(target.store, { ...key, webhookPending: true });
+  await syncWebhookSecret(target, key);
   reporter.note(`Stored the private key of GitHub App ${key.appId} and set its webhook.`);
   return key;
 }
@@ -85,25 +81,27 @@ async function registerApp(session: SetupSession, target: GithubTarget, previous
     redactor.register(code, 'github-app');
     if ((await store.read('github-app')) !== previous) throw setupFailed('Another setup has stored a GitHub App in the meantime. That App was kept.');
     const lost = (error: unknown): never => {
-      throw setupFailed(`The new App’s private key was not stored: ${problemOf(error).message}`, importHint);
+      throw setupFailed(`The new App’s private key may be lost: ${(error as Error).message}`, importHint);
     };
     const registered = await convertManifest(target.send, code).catch(lost);
     for (const value of [registered.key.privateKey, registered.webhookSecret]) if (value) redactor.register(value, 'github-app');
-    const app = { ...registered.key, pendingWebhookSecret: registered.webhookSecret };
-    await store.update('github-app', JSON.stringify(app)).catch(lost);
-    await syncWebhookSecret(target, app);
+    await storeApp(store, { ...registered.key, webhookPending: true }).catch(lost);
+    await syncWebhookSecret(target, registered.key, registered.webhookSecret);
     return registered;
   });
 }
 
-async function syncWebhookSecret({ store, send, webhookUrl }: GithubTarget, { pendingWebhookSecret, ...key }: StoredApp): Promise<void> {
-  if (pendingWebhookSecret === undefined) return;
-  if (pendingWebhookSecret === null) {
+const storeApp = (store: SecretStore, app: StoredApp): Promise<void> => store.update('github-app', JSON.stringify(app));
+
+/** Stores the secret that GitHub generated. Without one, as after an interruption, gives GitHub the stored secret. */
+async function syncWebhookSecret({ store, send, webhookUrl }: GithubTarget, key: AppKey, generated?: string | null): Promise<void> {
+  if (generated) await store.update('github-webhook', generated);
+  else {
     const secret = await store.read('github-webhook');
     if (!secret) throw setupFailed('The installation has no webhook secret.', 'Run `lockkeeper doctor`.');
     await configureWebhook(key, send, { url: webhookUrl, secret });
-  } else await store.update('github-webhook', pendingWebhookSecret);
-  await store.update('github-app', JSON.stringify(key));
+  }
+  await storeApp(store, key);
 }
 
 async function isInstalled(key: AppKey, { send }: GithubTarget): Promise<boolean> {

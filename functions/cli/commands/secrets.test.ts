@@ -1,0 +1,85 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createRedactor } from '../../../shared/redact/redactor.ts';
+import { createSecretStore } from '../secrets/secret-store.ts';
+import { storePlanSecrets } from '../setup/plan-secrets.ts';
+import { memoryStore, testSession } from '../setup/session.fixture.ts';
+import type { SetupInput } from '../setup/session.ts';
+import { readSuppliedSecrets } from '../setup/supplied-secrets.ts';
+import { listSecrets, setSecret } from './secrets.ts';
+
+const withoutValue = { code: 'USAGE', message: expect.not.stringContaining('canary') };
+
+describe('secrets set', () => {
+  function set(secrets: Record<string, string>, input: Partial<SetupInput>, value: string | Buffer = 'canary'): Promise<unknown> {
+    const session = testSession(input, { stdin: () => Readable.from([value]) });
+    return setSecret(memoryStore(secrets), session.input, session);
+  }
+
+  it('stores piped text without its last newline, and replaces it only on request', async () => {
+    const secrets = {};
+    await set(secrets, { secretName: 'KEY', env: 'production' }, ' one\ntwo\r\n');
+    await expect(set(secrets, { secretName: 'production/KEY' })).rejects.toMatchObject(withoutValue);
+    expect(secrets).toEqual({ 'production/KEY': ' one\ntwo' });
+    await set(secrets, { secretName: 'production/KEY', replace: true });
+    expect(secrets).toEqual({ 'production/KEY': 'canary' });
+  });
+
+  it.each(['sealing-key', '../KEY', 'a/b/KEY', 'KEY=canary', 'production/KEY', ''])('refuses the name "%s" with --env preview', async (secretName) => {
+    await expect(set({}, { secretName, env: 'preview' })).rejects.toMatchObject(withoutValue);
+  });
+
+  it('refuses binary input', async () => {
+    await expect(set({}, { secretName: 'KEY' }, Buffer.from([0xff]))).rejects.toThrow('UTF-8');
+  });
+});
+
+it('lists what the plans and the policy need, and hides Lockkeeper’s own secrets', async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-secrets-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const line = '{ id: web, adapter: vercel, op: env, environments: [production], values: { A: { secret: env://STRIPE }, B: { secret: ssm://b } } }';
+  writeFileSync(join(cwd, 'release.plan.yaml'), `version: 1\nproviders: { vercel: { project: web } }\nchanges: [${line}]`);
+  writeFileSync(join(cwd, 'lockkeeper.yaml'), 'version: 1\nenvironments: { production: { read_credentials: { VERCEL_TOKEN: READ } } }');
+  const session = testSession({}, { cwd });
+  const { document } = await listSecrets(memoryStore({ 'sealing-key': 'x', 'preview/OLD': 'x', 'production/STRIPE': 'x' }), session.input, session);
+  expect(document['secrets']).toEqual([
+    { name: 'preview/OLD', stored: true, needed: false },
+    { name: 'production/READ', stored: false, needed: true },
+    { name: 'production/STRIPE', stored: true, needed: true },
+    { name: 'production/VERCEL_TOKEN', stored: false, needed: true },
+  ]);
+});
+
+describe('the secret store', () => {
+  const client = { send: () => Promise.reject(Object.assign(new Error('denied'), { name: 'AccessDeniedException' })) } as unknown as SecretsManagerClient;
+  const store = createSecretStore(client, 'lockkeeper', createRedactor());
+
+  it('does not report an unreadable secret as empty', async () => {
+    await expect(store.read('github-app')).rejects.toThrow('denied');
+  });
+
+  it('refuses empty and oversized values', async () => {
+    for (const value of ['', ' \n', 'é'.repeat(32_769)]) await expect(store.update('preview/KEY', value)).rejects.toMatchObject(withoutValue);
+  });
+});
+
+describe('secrets during setup', () => {
+  it('asks only for missing ones, replaces none and reports those skipped', async () => {
+    const secrets = { 'preview/A': 'old', 'preview/B': 'old' };
+    const prompt = vi.fn().mockResolvedValueOnce('typed').mockResolvedValueOnce('');
+    const needed = new Map([...'ABCD'].map((name) => [`preview/${name}`, undefined]));
+    const finding = await storePlanSecrets(testSession({}, { prompt, needed, supplied: new Map([['preview/A', 'new']]) }), memoryStore(secrets));
+    expect(secrets).toEqual({ 'preview/A': 'old', 'preview/B': 'old', 'preview/C': 'typed' });
+    expect(prompt).toHaveBeenLastCalledWith(expect.stringContaining('preview/D'), { hidden: true });
+    expect(finding).toMatchObject({ ok: false, says: 'not set: preview/D' });
+  });
+
+  it.each(['preview/KEY=canary', 'canary', 'sealing-key=VALUE', 'github-private-key=VALUE'])('refuses --secret-from %s', (pair) => {
+    const session = testSession({}, { environment: { VALUE: 'canary' } });
+    expect(() => readSuppliedSecrets({ secretFrom: [pair] }, session)).toThrow(expect.objectContaining(withoutValue));
+  });
+});

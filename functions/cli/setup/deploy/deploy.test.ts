@@ -1,0 +1,108 @@
+import { expect, it, vi } from 'vitest';
+import { placeholders, type SetupPackage, setupDescription } from '../../../../infra/settings.ts';
+import type { StackDescription } from '../../doctor/probes.ts';
+import { testSession } from '../session.fixture.ts';
+import type { SetupInput } from '../session.ts';
+import type { Account } from './account.ts';
+import { deploy } from './deploy.ts';
+import { renderTemplate } from './package.ts';
+
+const packaged: SetupPackage = {
+  template: { Resources: { Key: { Type: 'AWS::SecretsManager::Secret', Properties: { Name: `${placeholders.secretsPrefix}/sealing-key` } } } },
+  assets: { 'a.zip': 'schedule' },
+};
+const { hash } = renderTemplate(packaged, { secretsPrefix: 'lockkeeper', githubApiUrl: 'https://api.github.com', codeBucket: 'code' });
+const create = { yes: true, repositories: 'acme/*' };
+
+const stack = (status: string, outputs = {}, description = setupDescription): StackDescription => ({
+  status,
+  description,
+  parameters: { Repositories: 'acme/*', LineConcurrency: '7' },
+  outputs:
+    status === 'ROLLBACK_COMPLETE'
+      ? {}
+      : {
+          Version: '0.9.0',
+          TemplateHash: hash,
+          WebhookSecretName: 'lockkeeper/github-webhook',
+          TableName: 't',
+          BucketName: 'b',
+          ControlQueueUrl: 'q',
+          ...outputs,
+        },
+});
+const complete = stack('CREATE_COMPLETE');
+
+/** CloudFormation reports `states` in order. */
+function fakeAccount(...states: (StackDescription | undefined)[]): Account {
+  return {
+    probes: { stack: async () => states.shift(), concurrency: async () => 10, buildQuota: async () => 0 },
+    bucket: { name: 'code', ensureExists: vi.fn(), upload: async () => 'url' },
+    secretExists: async (name: string) => name === 'taken/sealing-key',
+    startDeployment: vi.fn(),
+    deleteStack: vi.fn(),
+    events: async () => [
+      { ResourceStatus: 'CREATE_COMPLETE' },
+      { ResourceStatus: 'CREATE_FAILED', ResourceStatusReason: 'Resource creation cancelled' },
+      { ResourceStatus: 'CREATE_FAILED', LogicalResourceId: 'Role', ResourceStatusReason: 'not authorized' },
+    ],
+  } as unknown as Account;
+}
+
+it('shows quotas, cost and progress, and fits a small Lambda quota', async () => {
+  const account = fakeAccount(undefined, stack('CREATE_IN_PROGRESS'), complete);
+  const session = testSession(create, { needed: new Map([['preview/A', undefined]]) });
+  expect(await deploy(session, account, packaged)).toMatchObject({ action: 'create', installed: complete });
+  expect(account.startDeployment).toHaveBeenCalledWith('create', 'Lockkeeper', 'url', {
+    Repositories: 'acme/*',
+    ControlConcurrency: '2',
+    LineConcurrency: '4',
+  });
+  expect(session.notes.join('\n')).toMatch(/0 CodeBuild.*10 Lambda.*\$0\.80 a month.*1 resource/s);
+});
+
+it('keeps the other parameters on an update', async () => {
+  const account = fakeAccount(complete, stack('UPDATE_COMPLETE'));
+  await deploy(testSession({ yes: true, repositories: 'acme/api' }), account, packaged);
+  expect(account.startDeployment).toHaveBeenCalledWith('update', 'Lockkeeper', 'url', { Repositories: 'acme/api', LineConcurrency: '7' });
+});
+
+it('names the cause of a failed creation, and replaces the empty stack next time', async () => {
+  const account = fakeAccount(undefined, stack('ROLLBACK_COMPLETE'), stack('ROLLBACK_COMPLETE'), stack('DELETE_IN_PROGRESS'), undefined, complete);
+  await expect(deploy(testSession(create), account, packaged)).rejects.toThrow('Role: not authorized');
+  expect(await deploy(testSession(create), account, packaged)).toMatchObject({ action: 'create', installed: complete });
+  expect(account.deleteStack).toHaveBeenCalledOnce();
+});
+
+it('reports a rolled-back update as a failure', async () => {
+  const account = fakeAccount(stack('CREATE_COMPLETE', { TemplateHash: 'old' }), stack('UPDATE_ROLLBACK_COMPLETE'));
+  await expect(deploy(testSession(create), account, packaged)).rejects.toThrow('UPDATE_ROLLBACK_COMPLETE');
+});
+
+it.each<[string, Partial<SetupInput>, StackDescription[], string]>([
+  ['an interrupted deployment finishes', create, [stack('CREATE_IN_PROGRESS'), complete], 'none'],
+  ['the CDK manages the stack', create, [stack('CREATE_COMPLETE', { TemplateHash: '' })], 'none'],
+  ['it is a dry run', { ...create, dryRun: true }, [stack('ROLLBACK_COMPLETE')], 'create'],
+  ['the user declines', { repositories: 'acme/*' }, [], 'create'],
+])('writes nothing when %s', async (_name, input, states, action) => {
+  const account = fakeAccount(...states);
+  expect(await deploy(testSession(input, { prompt: async () => '' }), account, packaged)).toMatchObject({ action });
+  for (const write of [account.bucket.ensureExists, account.startDeployment, account.deleteStack]) expect(write).not.toHaveBeenCalled();
+});
+
+it.each<[string, Partial<SetupInput>, StackDescription?]>([
+  ['no terminal', { yes: false }],
+  ['--repositories=acme:', { repositories: 'acme' }],
+  ['HTTPS', { githubUrl: 'http://github.example.test' }],
+  ['earlier installation', { secretsPrefix: 'taken' }],
+  ['replace the encryption keys', { secretsPrefix: 'other' }, complete],
+  ['needs another App', { githubUrl: 'https://github.example.test' }, complete],
+  ['cannot be downgraded', {}, stack('CREATE_COMPLETE', { Version: '0.10.0' })],
+  ['UPDATE_ROLLBACK_FAILED', {}, stack('UPDATE_ROLLBACK_FAILED')],
+  ['deployed with the CDK', { repositories: 'other/*' }, stack('CREATE_COMPLETE', { TemplateHash: '' })],
+  ['TableName', {}, stack('ROLLBACK_COMPLETE', {}, 'An unrelated stack')],
+])('refuses before any write: %s', async (message, input, found = undefined) => {
+  const account = fakeAccount(found);
+  await expect(deploy(testSession({ ...create, ...input }), account, packaged)).rejects.toThrow(message);
+  for (const write of [account.bucket.ensureExists, account.startDeployment, account.deleteStack]) expect(write).not.toHaveBeenCalled();
+});

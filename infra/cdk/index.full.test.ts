@@ -1,0 +1,69 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { App, Stack } from 'aws-cdk-lib';
+import { Match, Template } from 'aws-cdk-lib/assertions';
+import { SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
+import { afterAll, expect, it, vi } from 'vitest';
+import { summarize } from '../../functions/cli/setup/deploy/summary.ts';
+import { entries } from '../bundle.ts';
+import { awsTiming } from '../constructs/timing.ts';
+import { synthesizeSetupPackage } from '../setup-package.ts';
+import { synthesizeTemplate } from '../template.ts';
+import { Lockkeeper, type LockkeeperProps, LockkeeperStack } from './index.ts';
+import releasedIds from './released-ids.json' with { type: 'json' };
+
+// Stand-in bundles spare this test a build. `npm run test:package` links and runs real ones.
+const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-cdk-'));
+for (const entry of [...entries, 'tool-job']) {
+  mkdirSync(join(folder, entry));
+  writeFileSync(join(folder, entry, 'index.mjs'), `// ${entry}`);
+}
+vi.mock('./link-adapters.ts', () => ({ linkAdapters: () => folder }));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const props = { repositories: ['acme/storefront', 'tools/*'], adapters: 'adapters.ts' };
+const createApp = (): App => new App({ outdir: mkdtempSync(join(folder, 'out-')), analyticsReporting: false, builtinCloudFormationValidation: false });
+const packaged = synthesizeSetupPackage(folder);
+
+it('keeps the released logical ids with cdk deploy, setup and the public stack', () => {
+  const ids = Object.keys(synthesizeTemplate({ timing: awsTiming }).Resources);
+  expect(ids).toEqual(expect.arrayContaining(releasedIds));
+  expect(Object.keys(packaged.template.Resources)).toEqual(ids);
+  expect(Object.keys(Template.fromStack(new LockkeeperStack(createApp(), 'Another', props)).toJSON()['Resources'])).toEqual(ids);
+});
+
+it('packages a template that needs no bootstrap and has the documented cost', () => {
+  expect(JSON.stringify(packaged.template)).not.toMatch(/bootstrap|hnb659fds/i);
+  expect(Object.values(packaged.assets).sort()).toEqual([...entries, 'tool-job'].sort());
+  expect(summarize({ resources: Object.values(packaged.template.Resources) }, 0).monthlyDollars).toBe(6.2);
+});
+
+it('applies every prop inside a stack of the user’s own', () => {
+  const stack = new Stack(createApp(), 'Platform');
+  const lockkeeper = new Lockkeeper(stack, 'Releases', { ...props, githubUrl: 'https://git.example.com', toolJobs: { vpc: new Vpc(stack, 'Vpc') } });
+  const template = Template.fromStack(stack);
+  const functionsWith = (Variables: object): string[] =>
+    Object.keys(template.findResources('AWS::Lambda::Function', { Properties: { Environment: { Variables } } }));
+  const ref = (pattern: string): object => ({ Ref: Match.stringLikeRegexp(pattern) });
+
+  expect(functionsWith({ REPOSITORIES: 'acme/storefront,tools/*' })).toHaveLength(2);
+  expect(functionsWith({ GITHUB_API_URL: 'https://git.example.com/api/v3' })).toEqual(functionsWith({ GITHUB_APP_SECRET_ID: Match.anyValue() }));
+  template.hasOutput('GithubApiUrl', { Value: 'https://git.example.com/api/v3' });
+  template.allResources('AWS::CodeBuild::Project', {
+    DependsOn: [Match.stringLikeRegexp('ToolsNetwork')],
+    Properties: { VpcConfig: { VpcId: ref('Vpc'), Subnets: [ref('PrivateSubnet1'), ref('PrivateSubnet2')] } },
+  });
+  template.hasResourceProperties('AWS::IAM::Policy', { Roles: [ref('PlanRole'), ref('ApplyRole')] });
+  expect(lockkeeper.toolJobConnections?.securityGroups).toHaveLength(1);
+});
+
+it.each<[string, (stack: Stack) => Partial<LockkeeperProps>]>([
+  ['repositories=', () => ({ repositories: [] })],
+  ['secretsPrefix=', () => ({ secretsPrefix: 'a/b' })],
+  ['HTTPS', () => ({ githubUrl: 'git.example.com' })],
+  ['private subnets', (stack) => ({ toolJobs: { vpc: new Vpc(stack, 'Vpc'), subnets: { subnetType: SubnetType.PUBLIC } } })],
+])('refuses an invalid prop: %s', (message, invalid) => {
+  const stack = new Stack(createApp(), 'Platform');
+  expect(() => new Lockkeeper(stack, 'Releases', { ...props, ...invalid(stack) })).toThrow(message);
+});
