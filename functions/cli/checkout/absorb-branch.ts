@@ -54,7 +54,9 @@ export async function pushAbsorbBranch(change: PlanFileChange, { cwd, reporter }
   const { owner, name } = remote;
   const opened = await openPullRequest({ owner, name, branch, title: titleOf(change), body: bodyOf(change) });
   reporter.progress.clear();
-  return { branch, remote: remote.remote, url: opened ?? `https://github.com/${owner}/${name}/pull/new/${branch}`, opened: opened !== undefined };
+  // The variable with which `gh` finds an Enterprise host.
+  const host = process.env['GH_HOST'] || 'github.com';
+  return { branch, remote: remote.remote, url: opened ?? `https://${host}/${owner}/${name}/pull/new/${branch}`, opened: opened !== undefined };
 }
 
 async function assertBranchUnedited({ root, remote }: Remote, branch: string, tip: string): Promise<void> {
