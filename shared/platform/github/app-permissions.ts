@@ -1,4 +1,4 @@
-/** The GitHub App's required permissions and events. The manifest in docs/guides/deploy.md and `lockkeeper doctor` must match them. */
+/** The GitHub App's required permissions and events. `lockkeeper setup` requests them and `lockkeeper doctor` checks them. */
 
 export type Access = 'read' | 'write';
 

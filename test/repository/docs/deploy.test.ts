@@ -45,6 +45,8 @@ const needed: Readonly<Record<string, readonly [string, Access] | 'the app itsel
   'GET /repos/{owner}/{repo}/installation': 'the app itself',
   'POST /app/installations/{installation}/access_tokens': 'the app itself',
   'GET /app': 'the app itself',
+  'POST /app-manifests/{code}/conversions': 'the app itself',
+  'PATCH /app/hook/config': 'the app itself',
   'GET /app/hook/config': 'the app itself',
   'GET /app/hook/deliveries': 'the app itself',
   'POST /app/hook/deliveries/{delivery}/attempts': 'the app itself',
@@ -68,15 +70,8 @@ describe('docs/guides/deploy.md', () => {
     expect(stackRoles).toMatch(/:iam::\*:role\/lockkeeper-stack-\*$/);
   });
 
-  it('prefills the App form with the required permissions and events', () => {
-    const [address = ''] = /https:\/\/github\.com\/organizations\/ORG\/settings\/apps\/new\?\S+/.exec(page) ?? [];
-    const query = new URL(address).searchParams;
-    expect(query.getAll('events[]')).toEqual(appEvents);
-    const named = ['name', 'url', 'public', 'webhook_active', 'webhook_url', 'events[]'];
-    expect(Object.fromEntries([...query].filter(([name]) => !named.includes(name)))).toEqual(appPermissions);
-    expect(named.filter((name) => !query.has(name))).toEqual([]);
-    // URLs end up in browser history.
-    expect(query.has('webhook_secret')).toBe(false);
+  it('lists every permission of the App', () => {
+    for (const [name, access] of Object.entries(appPermissions)) expect(page).toMatch(new RegExp(`\`${name}\`[^|]*\\(${access}\\)`));
   });
 
   it('covers every GitHub route and event in use', () => {
