@@ -44,7 +44,7 @@ export interface DomainOptions {
 }
 
 /** The template's concurrency limits. */
-const templateSlots: Concurrency = { control: 10, lines: 50 };
+export const templateSlots: Concurrency = { control: 10, lines: 50 };
 
 export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, storeLatency = 0, machine }: DomainOptions = {}): DomainBench {
   const time = { now: (): number => workbench.clock.now() };
