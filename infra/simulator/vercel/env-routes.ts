@@ -14,10 +14,13 @@ export function listVariables(request: SimRequest, scene: SimContext, project: V
   const { settings } = scene.world.vercel;
   const until = numberOf(query, 'until', Number.MAX_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER);
   const branch = query.get('gitBranch');
+  const target = query.get('target');
+  const custom = query.get('customEnvironmentId');
   const hidden = project.variables.filter((each) => isHidden(scene, each));
   const found = project.variables
     .filter((each) => !hidden.includes(each) && !(settings.listLagMs && each.createdAt + settings.listLagMs > scene.now))
     .filter((each) => each.createdAt < until && (branch === null || each.gitBranch === undefined || each.gitBranch === branch))
+    .filter((each) => (target === null || each.target.some((one) => one === target)) && (custom === null || each.customEnvironmentIds?.includes(custom)))
     .toSorted((a, b) => b.createdAt - a.createdAt);
   const page = found.slice(0, Math.min(settings.pageSize, numberOf(query, 'limit', 1000, 1, 1000)));
   const shown = query.get('decrypt') === 'true' && settings.decryptLists ? 'plain' : 'sealed';

@@ -36,6 +36,8 @@
  * - V22 `GET /v9/projects/{p}/custom-environments` lists custom environments, referenced by `customEnvironmentIds`,
  * `customEnvironmentSlugOrId` and `customEnvironment`. Verified.
  * - V23 Overlapping variable writes return 400 `envs_ongoing_update` (setting `updateMs`). From public clients. Not verified.
+ * - V24 Variable lists take `gitBranch`, `customEnvironmentId` and, as in Vercel's CLI, `target`. A branch's list includes variables for all
+ * branches. Parameters verified; behavior not.
  */
 
 import type { SimContext } from '../state/world.ts';

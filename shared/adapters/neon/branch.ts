@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
@@ -10,11 +11,12 @@ import { refusedAsExisting } from '../http/refused-create.ts';
 import { stateDigest } from '../params/digest.ts';
 import { invalid, keyText, known, oneValue } from '../params/param.ts';
 import { connectionOf, resolveSelection, selectionOf } from './connection.ts';
-import { isRoot, lineageOf, parentOf, reservedAs } from './parent.ts';
+import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
 import { checkPassword, reservedBranchWarning, secureBranch } from './password.ts';
 import { baseUrl, credential, type NeonCall, projectOf, provider } from './provider.ts';
 import { createBranch, deleteBranch, findBranch, listBranches } from './requests.ts';
 import type { BranchRecord } from './responses.ts';
+import { fetchLineage, findBranchByName, searchBranches, searchDefaultBranch } from './search.ts';
 
 /** The existing branch, or the parent for a new one. Both are absent while the parent's name is pending. */
 interface LiveBranch {
@@ -68,7 +70,7 @@ export const branch: Op<LiveBranch> = {
   diff,
   apply,
   lookup: async (resource, call) => {
-    const found = resource.id === undefined ? (await listBranches(call)).find((one) => keyOf(one.name) === resource.key) : await findBranch(call, resource.id);
+    const found = resource.id === undefined ? await findBranchByName(call, resource.key.slice(keyPrefix.length)) : await findBranch(call, resource.id);
     return found === undefined ? undefined : { ...resourceOf(found), key: resource.key };
   },
   destroy,
@@ -79,17 +81,27 @@ export const branch: Op<LiveBranch> = {
 
 async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Reading<LiveBranch>> {
   const name = keyText(params, 'name');
-  const branches = await listBranches(call);
-  const found = branches.find((one) => one.name === name);
-  if (found && (!call.begun?.has(keyOf(name)) || reservedAs(found))) return readExisting(params, found, branches, call);
   const wanted = oneValue(params, 'parent');
-  const parent = wanted && isParentPending(wanted) ? undefined : parentOf(branches, wanted && known(wanted, 'parent'));
+  // A new branch needs its parent, and an existing one its ancestors, so both searches start at once.
+  const [found, branches] = await together([findBranchByName(call, name), searchBranches(call, wanted?.kind === 'known' ? String(wanted.value) : usualParent)]);
+  if (found && (!call.begun?.has(keyOf(name)) || reservedAs(found))) return readExisting(params, found, branches, call);
+  const parent = await resolveParent(call, branches, wanted);
   if (found && found.parent_id !== parent?.id) return readExisting(params, found, branches, call);
   if (parent === undefined) return { resources: [], outputs: {}, live: {} };
   const selection = selectionOf(params);
   // A new branch copies its parent's databases and roles, so checking the parent catches typos early.
   if (selection?.database || selection?.role) await resolveSelection(call, parent, selection);
-  return { resources: [], outputs: {}, live: { parent, ancestors: lineageOf(branches, parent.id), ...(found ? { unfinished: found } : {}) } };
+  return {
+    resources: [],
+    outputs: {},
+    live: { parent, ancestors: await fetchLineage(call, [parent, ...branches], parent.id), ...(found ? { unfinished: found } : {}) },
+  };
+}
+
+/** Undefined while the parent's name is pending. @param matches the search results for that name. */
+async function resolveParent(call: NeonCall, matches: readonly BranchRecord[], wanted: Value | undefined): Promise<BranchRecord | undefined> {
+  if (wanted) return isParentPending(wanted) ? undefined : parentOf(matches, known(wanted, 'parent'));
+  return matches.find(({ name }) => name === usualParent) ?? parentOf(await searchDefaultBranch(call), undefined);
 }
 
 async function readExisting(
@@ -106,7 +118,7 @@ async function readExisting(
   const reserved = reservedAs(found);
   const isPreview = call.context.scope !== mainScope || call.context.environment === 'preview';
   if (reserved) return { ...bare, outputs, ...(isPreview ? { warnings: [reservedBranchWarning(found, reserved)] } : {}) };
-  const ancestors = lineageOf(branches, found.parent_id);
+  const ancestors = await fetchLineage(call, branches, found.parent_id);
   const finding = await checkPassword(call, found, ancestors, login);
   if (finding === 'reset') return { ...bare, live: { branch: found, ancestors, needsReset: true } };
   return { ...bare, outputs, ...(finding ? { warnings: [finding] } : {}) };

@@ -1,11 +1,13 @@
 import { invalid } from '../params/param.ts';
 import type { BranchRecord } from './responses.ts';
 
+export const usualParent = 'main';
+
 /** Finds the parent by name or id. Defaults to `main`, then the default branch, then the root. @throws LockkeeperError PARAM_INVALID if there is no match. */
 export function parentOf(branches: readonly BranchRecord[], wanted: string | undefined): BranchRecord {
   const parent =
     wanted === undefined
-      ? (branches.find((found) => found.name === 'main') ?? branches.find(isDefault) ?? branches.find(isRoot))
+      ? (branches.find((found) => found.name === usualParent) ?? branches.find(isDefault) ?? branches.find(isRoot))
       : (branches.find((found) => found.name === wanted) ?? branches.find((found) => found.id === wanted));
   if (parent !== undefined) return parent;
   throw invalid(
@@ -21,18 +23,4 @@ export function reservedAs(found: BranchRecord): string | undefined {
   if (isRoot(found)) return 'the root branch';
   if (isDefault(found)) return 'the default branch';
   return found.protected === true ? 'protected' : undefined;
-}
-
-/** The branch with this id and its ancestors, nearest first. */
-export function lineageOf(branches: readonly BranchRecord[], id: string | undefined): BranchRecord[] {
-  const found = branches.find((one) => one.id === id);
-  return found
-    ? [
-        found,
-        ...lineageOf(
-          branches.filter((one) => one !== found),
-          found.parent_id,
-        ),
-      ]
-    : [];
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { orAbsent } from '../http/absent.ts';
-import { fetchAllPages } from '../http/pages.ts';
+import { fetchAllPages, type Page } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { sha256 } from '../params/digest.ts';
 import { type NeonCall, projectOf } from './provider.ts';
@@ -23,19 +23,24 @@ import {
 /** Neon allows up to 10,000. */
 const pageSize = 1_000;
 
-export function listBranches(call: NeonCall): Promise<BranchRecord[]> {
+export interface BranchQuery {
+  readonly search?: string | undefined;
+  readonly sort_by?: 'name' | 'created_at';
+  readonly sort_order?: 'asc';
+  readonly limit?: number;
+  readonly cursor?: string | undefined;
+}
+
+export async function fetchBranchPage(call: NeonCall, query: BranchQuery): Promise<Page<BranchRecord>> {
+  const page = await call.http.send({ method: 'GET', path: path`/projects/${projectOf(call)}/branches`, query: { ...query }, answer: branchPage });
+  return { items: page.branches, next: page.pagination?.next || undefined };
+}
+
+export function listBranches(call: NeonCall, query: BranchQuery = {}): Promise<BranchRecord[]> {
   return fetchAllPages(
     'Neon branches',
     (found) => found.id,
-    async (cursor) => {
-      const page = await call.http.send({
-        method: 'GET',
-        path: path`/projects/${projectOf(call)}/branches`,
-        query: { limit: pageSize, cursor },
-        answer: branchPage,
-      });
-      return { items: page.branches, next: page.pagination?.next || undefined };
-    },
+    (cursor) => fetchBranchPage(call, { ...query, limit: pageSize, cursor }),
   );
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { together } from '../../errors/together.ts';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
@@ -110,7 +111,7 @@ async function read(params: ResolvedParams, call: VercelCall): Promise<Reading<L
       ? []
       : await listVariables(
           call,
-          target,
+          placeFor(''),
           values.map(([name]) => name),
         );
   const records: (VariableRecord | undefined)[] = [];
@@ -119,7 +120,7 @@ async function read(params: ResolvedParams, call: VercelCall): Promise<Reading<L
       const found = listed.find((record) => isAt(record, placeFor(name)));
       return found === undefined || wanted.kind === 'keep' ? found : withPlaintext(found, target, call);
     });
-    records.push(...(await Promise.all(batch)));
+    records.push(...(await together(batch)));
   }
   const live: Record<string, VariableRecord> = Object.create(null);
   const resources: LiveResource[] = [];
@@ -150,11 +151,12 @@ async function fetchDecrypted(id: string, target: string, call: VercelCall): Pro
 async function lookup(resource: Remembered, call: VercelCall): Promise<LiveResource | undefined> {
   const place = parseVariableKey(resource.key);
   if (place === undefined) return undefined;
-  const listed = resource.id === undefined ? (await listVariables(call, place.target, [place.name])).find((record) => isAt(record, place)) : undefined;
+  const filter = { ...place, unfiltered: place.target === 'production' };
+  const listed = resource.id === undefined ? (await listVariables(call, filter, [place.name])).find((record) => isAt(record, place)) : undefined;
   const record =
     resource.id === undefined ? listed && (await withPlaintext(listed, place.target, call)) : await fetchDecrypted(resource.id, place.target, call);
   // A 404 may mean hidden rather than gone. The list throws in that case.
-  if (record === undefined && resource.id !== undefined && place.target === 'production') await listVariables(call, place.target, [place.name]);
+  if (record === undefined && resource.id !== undefined && place.target === 'production') await listVariables(call, filter, [place.name]);
   if (record === undefined) return undefined;
   if (isAt(record, place) && isShared(record)) throw sharedVariableError(place);
   return resourceAt(record, place);
@@ -180,7 +182,7 @@ async function restore(resource: LiveResource, { secret, form }: Previous, call:
 /** Lists the target's variables that apply to the line's branch, excluding system variables. */
 async function list(params: ResolvedParams, call: VercelCall): Promise<readonly LiveResource[]> {
   const { target, branch } = placesOf(params)('');
-  return (await listVariables(call, target)).flatMap((record) => {
+  return (await listVariables(call, { target })).flatMap((record) => {
     const found = [everyBranch, branch].map((each) => ({ target, branch: each, name: record.key })).find((place) => isAt(record, place));
     return found === undefined || record.type === 'system' ? [] : [resourceAt(record, found)];
   });

@@ -37,7 +37,7 @@ export async function checkBranches(preflight: Preflight, call: OpCall): Promise
     if (typeof branch !== 'string' || branch === everyBranch) continue;
     const refusal = await branchRefusal(branch, preflight, call);
     if (refusal === undefined) continue;
-    const records = await listVariables(call, 'preview');
+    const records = await listVariables(call, { target: 'preview' });
     const isNew = (name: string): boolean => !records.some((record) => isAt(record, { target: 'preview', branch, name }));
     findings.push(...lines.filter(({ params }) => Object.keys(params['values'] as Params).some(isNew)).map(({ id }) => ({ line: id, refusal })));
   }

@@ -109,7 +109,7 @@ const promoted = (deployment: Deployment): Applied => ({ done: true, resources: 
 /** A build that has the current production variables. Starts at most one for each commit and state of the variables. */
 async function freshBuild({ builds, candidate }: Release, call: OpCall): Promise<Deployment> {
   if (candidate && !isFailed(candidate) && !isReady(candidate)) return candidate;
-  const variables = (await listVariables(call, target)).filter((record) => targetsOf(record).includes(target));
+  const variables = (await listVariables(call, { target })).filter((record) => targetsOf(record).includes(target));
   const since = Math.max(0, ...variables.map(({ updatedAt, createdAt }) => updatedAt ?? createdAt ?? 0));
   if (candidate && isReady(candidate) && candidate.createdAt > since) return candidate;
   const tried = builds.find((one) => one.createdAt > since && startedByLockkeeper(one, call) && isFailed(one));

@@ -69,7 +69,7 @@ async function lastWrite(written: readonly Remembered[], call: OpCall): Promise<
 async function readWriteTime({ id, key }: Remembered, call: OpCall): Promise<number | undefined> {
   const place = parseVariableKey(key);
   if (place === undefined) return undefined;
-  const record = id === undefined ? (await listVariables(call, place.target)).find((one) => isAt(one, place)) : await findVariable(call, id);
+  const record = id === undefined ? (await listVariables(call, place)).find((one) => isAt(one, place)) : await findVariable(call, id);
   return record && (record.updatedAt ?? record.createdAt ?? call.now());
 }
 

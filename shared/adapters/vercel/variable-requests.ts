@@ -5,7 +5,7 @@ import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { findCustomEnvironment, requireCustomEnvironment } from './custom-environment.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
-import { everyBranch } from './target.ts';
+import { everyBranch, isTarget } from './target.ts';
 import { isAt, targetsOf, type VariableLocation, type VariableRecord, variableRecord } from './variable.ts';
 
 const listing = z.object({
@@ -31,19 +31,38 @@ export interface VariableWrite {
   readonly sensitive: boolean;
 }
 
+interface VariableFilter {
+  readonly target: string;
+  readonly branch?: string;
+  /** Lists the whole project. Vercel does not document whether a filtered list counts hidden variables. */
+  readonly unfiltered?: boolean;
+}
+
+/** Vercel refuses a longer `gitBranch` filter. */
+const maxBranchLength = 250;
+
+/** The filters that Vercel's CLI uses (V24). There is none for names. */
+async function filterQuery(call: VercelCall, { target, branch = everyBranch, unfiltered }: VariableFilter): Promise<Record<string, string | undefined>> {
+  if (unfiltered) return {};
+  if (!isTarget(target)) return { customEnvironmentId: await findCustomEnvironment(call, target) };
+  return { target, gitBranch: branch === everyBranch || branch.length > maxBranchLength ? undefined : branch };
+}
+
 /**
- * Every variable of the project, with values where Vercel gives them in a list.
+ * Lists the variables of a target or branch without decrypting them. The result can include others, so callers select with `isAt`.
  *
  * @param wanted names in `target` whose absence the caller acts on.
  * @throws LockkeeperError PROVIDER_AUTH when one of those may be hidden from the token.
  */
-export async function listVariables(call: VercelCall, target: string, wanted: readonly string[] = []): Promise<VariableRecord[]> {
+export async function listVariables(call: VercelCall, filter: VariableFilter, wanted: readonly string[] = []): Promise<VariableRecord[]> {
+  const { target } = filter;
+  const filters = await filterQuery(call, filter);
   let hidden = false;
   const records = await fetchAllPages<VariableRecord>(
     'Vercel variables',
     (record) => record.id,
     async (until) => {
-      const query = { ...teamQuery(call), decrypt: true, until };
+      const query = { ...teamQuery(call), ...filters, until };
       const page = await call.http.send({ method: 'GET', path: path`/v10/projects/${projectOf(call)}/env`, query, answer: listing });
       if (page.hiddenProductionEnvCount) hidden = true;
       return { items: page.envs, next: page.pagination?.next == null ? undefined : String(page.pagination.next) };

@@ -1,6 +1,7 @@
 /** Intended deviations from provider specs, each with its assumption id in `infra/simulator/<provider>/routes.ts`. */
 export const meant: Readonly<Record<string, string>> = {
   'vercel GET /v10/projects/:project/env: query until: not published': 'V3',
+  'vercel GET /v10/projects/:project/env: query target: not published': 'V24',
   'vercel GET /v9/projects/:project: query rollbackInfo: not published': 'V18',
   'vercel POST /v10/projects/:project/promote/:deployment: $: a body where none is published': 'V18',
 };
