@@ -13,6 +13,7 @@ import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
 import { isFromOldExecution, receiveTask } from '../lifecycle/control/receive-task.ts';
 import { completeAllTasks, completeObsoleteTasks } from '../lifecycle/control/task-tokens.ts';
 import { isIdle } from '../model/phase/phase.ts';
+import { parseRun, type Run } from '../model/run/run.ts';
 import { ResponseLost } from '../ports/table.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { LedgerConflict } from '../store/ledger/ledger-line.ts';
@@ -39,8 +40,9 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     const item = await ports.table.get(runKey(message.run));
     if (!item) return ports.log.warn('control message refers to an unknown run', { run: message.run });
     if (item['kind'] === 'intake') return await processInboundEvent(ports, item);
+    if (item['item'] !== 'run') return;
     // mutation-point: step.advance
-    return await advance(ports, message.run, parseTask(message));
+    return await advance(ports, parseRun(item), parseTask(message));
   } catch (error) {
     if (error instanceof RetryLater) throw error;
     if (error instanceof LedgerConflict) throw new RetryLater(error.message, 1);
@@ -69,12 +71,11 @@ function parseTask(message: Extract<ControlMessage, { run: string }>): StateMach
 }
 
 /**
- * Runs one control step. The stored phase decides what to do, not the message (P2).
+ * Runs one control step. The stored phase decides what to do, not the message (P2). The run needs no second read, because the claim is
+ * conditional on its version.
  * @throws RetryLater if the message must be redelivered.
  */
-export async function advance(ports: Ports, id: string, task?: StateMachineTask): Promise<void> {
-  const run = await readRun(ports.table, id);
-  if (!run) return;
+async function advance(ports: Ports, run: Run, task?: StateMachineTask): Promise<void> {
   if (isIdle(run)) {
     if (task) await ports.machine.succeed(task.token, { next: 'done' });
     await completeAllTasks(ports, run);
@@ -86,7 +87,7 @@ export async function advance(ports: Ports, id: string, task?: StateMachineTask)
     await phaseSteps[now.phase](ports, now, task && !isFromOldExecution(claimed, task) ? task : undefined);
   } catch (error) {
     // The step may have saved the run since its claim. Failing the run needs the claim at once.
-    const latest = isPermanent(problemOf(error)) ? await readRun(ports.table, id) : undefined;
+    const latest = isPermanent(problemOf(error)) ? await readRun(ports.table, run.id) : undefined;
     await freeStep(ports, latest && latest.step?.attempt === claimed.step?.attempt ? latest : claimed);
     throw error;
   }

@@ -5,6 +5,7 @@ import { decryptLineOutputs, encryptOutputs } from '../engine/values/encrypted-o
 import { decryptRunSecrets, type RunSecrets } from '../engine/values/run-secrets.ts';
 import { isPermanent, type Problem, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
+import { together } from '../errors/together.ts';
 import { busySeconds, deferIfPaused, runsTool } from '../lifecycle/control/busy-provider.ts';
 import type { Scalar } from '../model/config/plan.ts';
 import { isPlanning } from '../model/phase/phase.ts';
@@ -22,6 +23,7 @@ import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import { completeLine, queueLines } from '../store/runs/phase.ts';
 import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
+import { readForLine } from './read-for-line.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
 const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
@@ -36,12 +38,13 @@ export async function workLine(base: WorkerPorts, message: LineMessage): Promise
   const line = await readRunLine(ports.table, message.run, message.line);
   if (!line || !isSameWork(line, message)) return;
   const claimed = line.result || isPlanning(line) ? line : await claim(ports, line);
-  const run = await readRun(ports.table, message.run);
+  if (!claimed) return;
+  const [run, table] = await together([readRun(ports.table, message.run), readForLine(ports, claimed)]);
   // mutation-point: line.phase-started
-  if (!claimed || !run || !isSameWork(run, message)) return;
+  if (!run || !isSameWork(run, message)) return;
   // mutation-point: line.repeat-tail
   if (claimed.result) return stopAndComplete(ports, run, claimed, claimed.result);
-  const outcome = await workOrReleaseClaim(ports, run, claimed);
+  const outcome = await workOrReleaseClaim({ ...ports, table }, run, claimed);
   if ('later' in outcome) return requeue(ports, run, claimed, outcome);
   await finish(ports, run, claimed, outcome);
 }

@@ -111,7 +111,8 @@ export const requesterKey = (run: string, login: string): Key => ({ pk: runParti
 export const chatKey = (run: string, purpose: string): Key => ({ pk: runPartition(run), sk: `CHAT#${encodePart(purpose)}` });
 
 /** The reason why a round went stale. Written once; the first cause wins (P7). */
-export const staleKey = (run: string, round: number): Key => ({ pk: runPartition(run), sk: `STALE#${round}` });
+export const staleKey = (run: string, round: number): Key => ({ pk: runPartition(run), sk: `${stalePrefix}${round}` });
+export const stalePrefix = 'STALE#';
 
 export const planPartition = (digest: string): string => `PLAN#${digest}`;
 export const approvalRequestKey = (digest: string, run: string, q: number): Key => ({ pk: planPartition(digest), sk: `QUESTION#${run}#${q}` });

@@ -10,20 +10,24 @@
  *     external event      settling → waiting → preparing (guarding if approved), in a new round
  */
 
+import { together } from '../errors/together.ts';
 import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
 import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
 import { closeEarly, failIfLedgerUnreadable } from '../lifecycle/finish/close-early.ts';
-import { finalizePlan, finalizeRun } from '../lifecycle/finish/finalize.ts';
+import { finalizePlan, finalizeRun, readForFinalize } from '../lifecycle/finish/finalize.ts';
 import { verifyScopeReadable } from '../lifecycle/prepare/verify-ledger.ts';
-import type { Phase } from '../model/phase/phase.ts';
+import { isPlanning, type Phase } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import { hasCrashed, isCancelled, isRechecking } from '../model/run/run.ts';
 import { appliesPlan, initialKind, kindOf, type RunKind } from '../model/run/run-kind.ts';
+import type { Item } from '../ports/table.ts';
 import { roundStatus } from '../reporting/report/build-report.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { isStale } from '../store/approvals/stale-plans.ts';
 import { readOpenWork } from '../store/runs/phase.ts';
 import { freeStep, readLinesOfRound, saveRunOrRetry } from '../store/runs/run-store.ts';
+import { linePrefix, runPartition } from '../table/keys.ts';
+import { readAhead } from '../table/read-ahead.ts';
 import { checkApprovalOrBreakGlass } from './approval/break-glass.ts';
 import { processApprovalRequest } from './approval/process-request.ts';
 import { resumeRecheck } from './approval/recheck.ts';
@@ -98,16 +102,23 @@ function unlessStopped(step: Step): Step {
 /** Runs `next` once every line has a result, so no job can still be running (P1.4). Until then, requeues any lost work. */
 function afterAllLines(next: Step): Step {
   return async (ports, run) => {
-    const open = await readOpenWork(ports, run);
+    // Lines that are read alongside the open work could predate the last result, so they are used only if each has one.
+    const areFinished = (lines: readonly Item[]): boolean => lines.every((line) => line['result'] !== undefined);
+    const [open, table] = await together([readOpenWork(ports, run), readAhead(ports, [{ pk: runPartition(run.id), prefix: linePrefix }], areFinished)]);
     // mutation-point: phase.done-check
-    if (open.length === 0) return next(ports, run);
+    if (open.length === 0) return next({ ...ports, table }, run);
     await requeueOpenWork(ports, run, open);
     await freeStep(ports, run);
   };
 }
 
 async function startFinalizing(ports: Ports, run: Run): Promise<void> {
-  await phaseSteps.settling(ports, await saveRunOrRetry(ports, run, { phase: 'settling', since: new Date(ports.clock.now()).toISOString() }));
+  // The reads depend on the lines having ended, not on the phase. If the swap loses, they are not used.
+  const [settling, table] = await together([
+    saveRunOrRetry(ports, run, { phase: 'settling', since: new Date(ports.clock.now()).toISOString() }),
+    isPlanning(run) ? ports.table : readForFinalize(ports, run),
+  ]);
+  await phaseSteps.settling({ ...ports, table }, settling);
 }
 
 const endCancelled = (ports: Ports, run: Run): Promise<void> => closeEarly(ports, run, 'cancelled', 'The run was cancelled.', run.stopping?.problem);

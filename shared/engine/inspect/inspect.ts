@@ -1,4 +1,5 @@
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
@@ -45,7 +46,7 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
   if ('refusal' in found)
     return { reading: { resources: [], outputs: {}, live: op.nothingLive }, resources: [], ...(isUnselectedLine(run, line) ? {} : found) };
   const { reading, changes } = found;
-  const gathered = await Promise.all(changes.map((change) => gatherEvidence(job, reading, change)));
+  const gathered = await together(changes.map((change) => gatherEvidence(job, reading, change)));
   const evidence = gathered.map((one) => one.evidence);
   const { verdicts, ...overrides } = await evaluateWithOverrides(job, evidence);
   const evaluated = gathered.map(({ evidence: _evidence, ...resource }, at): EvaluatedResource => ({ ...resource, verdict: verdicts[at] as Verdict }));

@@ -1,5 +1,6 @@
 import type { Problem } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
+import { together } from '../../errors/together.ts';
 import type { Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import { pendingIn, type ResolvedParams } from '../../model/op/value.ts';
@@ -34,7 +35,7 @@ const successStatuses: ReadonlySet<string> = new Set(['applied', 'unchanged', 'c
  * @throws RetryLater if a dependency has not finished yet.
  */
 export async function readDependencies(ports: Pick<Ports, 'table'>, run: Run, line: RunLine, acceptedStatuses = successStatuses): Promise<DependencyState> {
-  const lines = await Promise.all([...line.spec.needs, ...(line.spec.awaits ?? [])].map((id) => readRunLine(ports.table, run.id, id)));
+  const lines = await together([...line.spec.needs, ...(line.spec.awaits ?? [])].map((id) => readRunLine(ports.table, run.id, id)));
   const found = lines.filter((needed) => needed !== undefined);
   const waiting = found.find((needed) => needed.result?.status === 'waiting');
   if (waiting)

@@ -1,5 +1,6 @@
 import type { InboundEvent, InboundEventOf } from '../../../events/inbound-event.ts';
 import { inboundEvent as intakeSchema } from '../../../events/inbound-event.ts';
+import { together } from '../../errors/together.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { any, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
@@ -29,9 +30,9 @@ export async function processInboundEvent(ports: Ports, item: Item): Promise<voi
   if (recorded.status === 'done') return;
   const repository = await resolveRepository(ports, recorded);
   if (repository) {
-    await recordRepository(ports, repository);
     const { tracked, woken } = trackQueued(ports);
-    await dispatch(tracked, recorded, repository);
+    // Runs carry their repository and do not read this record. The event stays open until both are done.
+    await together([recordRepository(ports, repository), dispatch(tracked, recorded, repository)]);
     const { id, event } = recorded;
     ports.log.info(woken.length > 0 ? 'event processed' : 'event processed: nothing was started', { intake: id, event, woken });
   } else {

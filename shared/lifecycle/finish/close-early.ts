@@ -60,12 +60,16 @@ export async function failIfLedgerUnreadable(ports: Ports, run: Run, step: () =>
   }
 }
 
-/** Fails a run that needs no approval if its environment is frozen. Later rounds continue, so a release is not left half applied. */
+/** The freeze that stops a run that needs no approval. Later rounds continue, so a release is not left half applied. */
+export async function findBlockingFreeze(ports: Ports, run: Run): Promise<Problem | undefined> {
+  const freeze = run.round > 1 ? undefined : await findActiveFreeze(ports, run);
+  return freeze && frozenProblem(freeze, run);
+}
+
+/** Fails a run that needs no approval if its environment is frozen. */
 export async function endIfFrozen(ports: Ports, run: Run): Promise<boolean> {
-  if (run.round > 1) return false;
-  const freeze = await findActiveFreeze(ports, run);
-  if (!freeze) return false;
-  const problem = frozenProblem(freeze, run);
+  const problem = await findBlockingFreeze(ports, run);
+  if (!problem) return false;
   await closeEarly(ports, run, 'failed', problem.message, problem);
   return true;
 }

@@ -1,6 +1,7 @@
 import { entryCalls } from '../../engine/apply/entry-call.ts';
 import { resolveIntents } from '../../engine/apply/intents.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -16,7 +17,7 @@ import type { BasePorts, Ports, WorkerPorts } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
 import { dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { readLedger, removeLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { inBatches } from '../../table/in-batches.ts';
+import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { runKey } from '../../table/keys.ts';
 
 const retryableCodes: ReadonlySet<string> = new Set(['STORE_UNREACHABLE', 'PROVIDER_AGAIN']);
@@ -81,7 +82,7 @@ async function replaceEntries(
   const scope = runScope(run);
   const kept = new Set(next.map(identityHash));
   const dropped = line.entries.filter((entry) => !kept.has(identityHash(entry)));
-  const claims = await Promise.all(dropped.map((entry) => readClaim(ports, entry)));
+  const claims = await together(dropped.map((entry) => readClaim(ports, entry)));
   const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries: next });
   for (const [at, entry] of dropped.entries()) {
     const claim = claims[at];
@@ -104,5 +105,5 @@ export async function clearEmptyLines(
   if (report.status === 'partial') return;
   const planned = new Set(appliesPlan(report.kind) ? report.lines.map((line) => line.id) : []);
   const empty = ledger.filter((line) => line.entries.length === 0 && !planned.has(line.line));
-  await inBatches(empty, (line) => removeLedgerLine(ports, runScope(run), tenure, line));
+  await inBatches(empty, (line) => removeLedgerLine(ports, runScope(run), tenure, line), bulkWrites);
 }

@@ -2,6 +2,7 @@ import { reportedDecisions } from '../../approvals/evaluate-request.ts';
 import { danglingValues, supersededUpdates } from '../../engine/restore/report.ts';
 import { decryptSecretsAndOutputs } from '../../engine/values/run-secrets.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
@@ -23,6 +24,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
 import { readStaleRecords } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
+import { readWithLease } from '../../store/lease/read-with-lease.ts';
 import { dropNotes, dropOpenRuns, ensureHead, finalizedBy, type Head, readHead, saveHead, withCommit } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
@@ -33,16 +35,17 @@ import { logEvent } from '../../store/runs/run-log.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
 import { clearAppliedDrift } from '../../store/scans/clear-applied-drift.ts';
 import { stopRecordedJobs } from '../../store/tool-jobs/stop-recorded-jobs.ts';
-import { scopePath } from '../../table/keys.ts';
+import { channelKey, headKey, ledgerPrefix, linePrefix, runPartition, runSecretsKey, scopePartition, scopePath, stalePrefix } from '../../table/keys.ts';
 import { awaitLease } from '../control/run-lease.ts';
 import { endRun, pauseRun } from './end-run.ts';
 import { clearEmptyLines, markOrphans, resolveScopeIntents } from './finalize-ledger.ts';
 
 /** Stores and publishes a plan's report. Takes no lease and writes no receipt. */
 export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
-  const { lines: planned } = await loadMaskedLines(ports, run);
+  // A plan holds no lease, so its view of the ledger has no order to keep.
+  const [{ lines: planned }, ledger] = await together([loadMaskedLines(ports, run), readLedger(ports.table, runScope(run))]);
   const lines = blockConflictingLines(planned);
-  const { drift } = findOrphans(await readLedger(ports.table, runScope(run)), lines);
+  const { drift } = findOrphans(ledger, lines);
   const report = ports.redactor.maskJson(
     buildReport(run, { status: roundStatus(run, lines), lines, inputs: planInputs(ports, lines), managed: 0, finishedAt: iso(ports), drift }),
   );
@@ -87,6 +90,16 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
     { ...report, notUndone: [...report.notUndone, ...(await supersededUpdates(ports, run, ledger))] },
     lines,
   );
+}
+
+/**
+ * Reads ahead for {@link finalizeRun}. Call it once every line has its result (P1.4): the run's own items then no longer change, and can be
+ * read in any order. The published ids are used only after the fenced write of the head has succeeded.
+ */
+export function readForFinalize(ports: Ports, run: Run): Promise<Ports['table']> {
+  const [scope, pk] = [runScope(run), runPartition(run.id)];
+  const ofRun = [{ pk, prefix: linePrefix }, { pk, prefix: stalePrefix }, runSecretsKey(run.id)];
+  return readWithLease(ports, scope, run.id, [headKey(scope), { pk: scopePartition(scope), prefix: ledgerPrefix }, channelKey(scope), ...ofRun]);
 }
 
 /** Ledger lines with an unfinished tool job of this run. These must stop before the run is finalized (P9). */
@@ -189,7 +202,8 @@ async function recordReceiptAndEnd(
   await publish(ports, run, report);
   if (report.status === 'partial') return pauseRun(ports, run, report, key);
   await dropNotes(ports, scope, head.notes);
-  await dropOpenRuns(ports, scope, [run.id]);
+  // Only a run's own earlier steps list it as open, so the head that this step read is recent enough.
+  if (head.openRuns.includes(run.id)) await dropOpenRuns(ports, scope, [run.id]);
   await clearAppliedDrift(ports, run, report, ledger);
   await endRun(ports, run, report, key, lines);
 }

@@ -1,5 +1,6 @@
 import { LockkeeperError } from '../../errors/error.ts';
 import { listed } from '../../errors/quoted.ts';
+import { together } from '../../errors/together.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
@@ -20,9 +21,10 @@ async function newestReceipt(ports: Pick<Ports, 'objects'>, run: Run): Promise<L
  * @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION, LEDGER_LOST.
  */
 export async function verifyScopeReadable(ports: Pick<Ports, 'objects' | 'table'>, run: Run): Promise<void> {
-  const receipt = await newestReceipt(ports, run);
-  await readLedger(ports.table, runScope(run));
-  if (!(await readHead(ports.table, runScope(run))) && receipt) throw ledgerLost(run, receipt, []);
+  const scope = runScope(run);
+  const [receipt, , head] = await together([newestReceipt(ports, run), readLedger(ports.table, scope), readHead(ports.table, scope)]);
+  // A head counts as lost only if it is missing after the receipt was read: the scope's first run may just have written both.
+  if (receipt && !head && !(await readHead(ports.table, scope))) throw ledgerLost(run, receipt, []);
 }
 
 /**

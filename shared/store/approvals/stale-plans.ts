@@ -5,7 +5,7 @@ import type { PlanStale } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { absent, all, lacks, present } from '../../ports/condition.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { runPartition, staleKey } from '../../table/keys.ts';
+import { runPartition, staleKey, stalePrefix } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { runLifetime } from '../runs/run-log.ts';
 
@@ -69,7 +69,7 @@ export async function completeStale(ports: Pick<Ports, 'table' | 'ids'>, run: Ru
  * publishing is retried while the run waits for approval and when it ends.
  */
 export async function announceStalePlans(ports: Pick<Ports, 'bus' | 'table' | 'ids' | 'log'>, run: Run): Promise<void> {
-  const items = await ports.table.query(runPartition(run.id), 'STALE#');
+  const items = await ports.table.query(runPartition(run.id), stalePrefix);
   for (const item of items) {
     const { round, step, cause, approved, replanned, differs } = item as unknown as PlanStale;
     if (replanned === null || item['announced'] === true) continue;
@@ -87,7 +87,7 @@ export async function announceStalePlans(ports: Pick<Ports, 'bus' | 'table' | 'i
 
 /** Oldest first. */
 export async function readStaleRecords(ports: Pick<BasePorts, 'table'>, run: string): Promise<PlanStale[]> {
-  const items = await ports.table.query(runPartition(run), 'STALE#');
+  const items = await ports.table.query(runPartition(run), stalePrefix);
   const stops = items.map(
     ({ pk: _pk, sk: _sk, writeId: _writeId, ttl: _ttl, format: _format, announced: _announced, ...stop }) => stop as unknown as PlanStale,
   );

@@ -1,7 +1,8 @@
+import { together } from '../../errors/together.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import { all, atMost, present } from '../../ports/condition.ts';
 import { type Item, ResponseLost } from '../../ports/table.ts';
-import { inBatches } from '../../table/in-batches.ts';
+import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { headKey, ledgerPrefix, scopePartition } from '../../table/keys.ts';
 import { ledgerLineOf } from '../ledger/ledger-line.ts';
 import { type StopJobsPorts, stopRecordedJobs } from '../tool-jobs/stop-recorded-jobs.ts';
@@ -13,11 +14,13 @@ import { type StopJobsPorts, stopRecordedJobs } from '../tool-jobs/stop-recorded
  */
 export async function fenceScope(ports: StopJobsPorts, scope: string, run: string, fence: number): Promise<void> {
   const { table } = ports;
-  const lines = await table.query(scopePartition(scope), ledgerPrefix);
-  const head = await table.get(headKey(scope));
+  // Both reads follow the grant. Neither depends on the other.
+  const [lines, head] = await together([table.query(scopePartition(scope), ledgerPrefix), table.get(headKey(scope))]);
   // Use each item as of its fencing: no other run can change it afterwards.
-  const fenced = await inBatches([...lines, ...(head ? [head] : [])], async (item) =>
-    (item['fence'] as number) < fence ? raiseFence(ports, item, fence) : item,
+  const fenced = await inBatches(
+    [...lines, ...(head ? [head] : [])],
+    async (item) => ((item['fence'] as number) < fence ? raiseFence(ports, item, fence) : item),
+    bulkWrites,
   );
   const running = fenced.filter((item) => item !== undefined && isOtherRunsOpenJob(item['external'], run)) as Item[];
   await stopRecordedJobs(ports, scope, fence, running.map(ledgerLineOf));

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { LockkeeperError } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { isRecord, isText } from '../../table/damaged.ts';
 import { isLive, type LeasePorts, readLease } from '../lease/lease.ts';
@@ -26,9 +27,10 @@ export async function storeReceipt(
   receipt: Receipt,
 ): Promise<StoreReceiptResult> {
   const { objects } = ports;
-  const own = await storeOnce(objects, receiptKey(at.path, receipt.run, receipt.round), receipt);
-  for (;;) {
-    const top = await objects.get(latestKey(at.path));
+  const readTop = (): ReturnType<Objects['get']> => objects.get(latestKey(at.path));
+  // Only the link has to follow the receipt. If the top changes after this read, the link's condition fails.
+  const [own, first] = await together([storeOnce(objects, receiptKey(at.path, receipt.run, receipt.round), receipt), readTop()]);
+  for (let top = first; ; top = await readTop()) {
     const newest = top && (at.overDamaged ? tryParseReceipt(top.body) : parseReceipt(top.body));
     if (newest && isRound(newest, own)) return 'stored';
     // A later lease holder has already finalized. Do not overwrite its ledger with our stale copy.

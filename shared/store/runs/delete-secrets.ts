@@ -1,7 +1,7 @@
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { outputsIn } from '../../plan/references.ts';
-import { all, any, below, equal, lacks, present } from '../../ports/condition.ts';
+import { all, any, below, equal, has, lacks, present } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { lineKey, runSecretsKey } from '../../table/keys.ts';
@@ -15,6 +15,10 @@ import { readRunLines } from './run-store.ts';
  */
 export async function deleteRunSecrets(ports: Pick<Ports, 'table' | 'ids'>, run: Run, after: 'plan' | 'wait' | 'end' = 'end'): Promise<void> {
   const key = runSecretsKey(run.id);
+  const ofThisRound = all(equal('round', run.round), after === 'plan' ? equal('sealedIn', 'preparing') : present);
+  const notNewer = any(lacks('round'), below('round', run.round), ofThisRound);
+  // At a run's end, the read below would only check for a salt. The condition does that too.
+  if (after === 'end' && run.phase === 'settling' && (await write(ports, key, { delete: true }, all(has('salt'), notNewer))).won) return;
   const item = await ports.table.get(key);
   if (!item) return;
   const hasOwnKey = item['salt'] !== undefined;
@@ -29,8 +33,7 @@ export async function deleteRunSecrets(ports: Pick<Ports, 'table' | 'ids'>, run:
       after,
       sealed.filter((line) => !awaited.includes(line)),
     );
-  const ofThisRound = all(equal('round', run.round), after === 'plan' ? equal('sealedIn', 'preparing') : present);
-  await write(ports, key, awaited.length > 0 ? { remove: ['sealed'] } : { delete: true }, any(lacks('round'), below('round', run.round), ofThisRound));
+  await write(ports, key, awaited.length > 0 ? { remove: ['sealed'] } : { delete: true }, notNewer);
 }
 
 /** Skips lines that have advanced to a later round or phase. */

@@ -33,7 +33,7 @@ test('a pull request that closes between two steps of a long prepare is destroye
   const harness = createHarness();
   const lines = [
     { id: 'base', things: { base: '1' } },
-    ...Array.from({ length: 60 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: { from: 'base.id' } } })),
+    ...Array.from({ length: 140 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: { from: 'base.id' } } })),
   ];
   await harness.release(7, 'one', lines);
   slow(harness, 40);
@@ -57,7 +57,7 @@ test('a pull request that closes between two steps of a long prepare is destroye
 
 test('opened again between two steps of a long destroy, the same run applies', async () => {
   const harness = createHarness();
-  const lines = Array.from({ length: 60 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: at === 0 ? '1' : { from: 'l0.id' } } }));
+  const lines = Array.from({ length: 140 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: at === 0 ? '1' : { from: 'l0.id' } } }));
   await harness.release(7, 'one', lines);
   harness.memory.faults.before(
     (call) => call.op === 'write' && call.key.sk.startsWith('LINE#'),
@@ -77,7 +77,7 @@ test('opened again between two steps of a long destroy, the same run applies', a
   if (pull) harness.code.pulls.set(7, { ...pull, open: true });
   await harness.quiet();
   expect(await harness.run(id)).toMatchObject({ kind: 'apply', outcome: 'complete' });
-  expect(harness.provider.names()).toHaveLength(60);
+  expect(harness.provider.names()).toHaveLength(140);
   expect(consistencyViolations(harness)).toEqual([]);
 });
 
@@ -88,6 +88,6 @@ test('a step writes no items if its claim could expire first (P1.2)', async () =
   await harness.deliver(harness.queues.takeAt(0) as Queued);
   const run = { ...(await harness.run(id)), step: { attempt: 1, until: harness.clock.now() + 100 } };
   const lines = [{ spec: { id: 'l0', order: 0, adapter: 'example', op: 'things', params: {}, provider: {}, needs: [], dependants: [] }, after: [] }];
-  await expect(enterPhase(harness.world(), run, { phase: 'planning', lines, change: {}, fence: 0 })).rejects.toThrow(/late/);
+  await expect(enterPhase(harness.world(), run, { phase: 'planning', lines, change: {}, fence: 0 })).rejects.toThrow(/about to expire/);
   expect(Object.keys(await harness.lines(id))).toEqual([]);
 });

@@ -1,10 +1,13 @@
 import { RetryLater } from '../../errors/retry-later.ts';
+import { together } from '../../errors/together.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
+import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { inBatches } from '../../table/in-batches.ts';
+import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { lineKey, openKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { type PhaseLine, queueStep, swapPhase } from './phase.ts';
@@ -21,9 +24,6 @@ export interface PhaseEntry {
   /** Creates any other items that a line needs before it starts. */
   readonly alsoPut?: (spec: LineSpec) => Promise<void>;
 }
-
-/** Lines written between checks of the remaining time. */
-const batchSize = 16;
 
 /**
  * Writes the phase's line items, swaps the phase, then queues the ready lines, in that order (P2). If time runs short, saves a cursor, queues
@@ -61,16 +61,22 @@ async function putItems(
   const known = new Map((await readRunLines(ports.table, run.id)).map((line) => [line.spec.id, line]));
   const dependants = dependantsOf(lines);
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
-  for (let at = start; at < lines.length; at += batchSize) {
+  for (let at = start; at < lines.length; at += bulkWrites) {
     if (at > start && ports.clock.now() >= halfTime) return at;
     // mutation-point: phase.items-deadline
     assertClaimCoversWrite(ports, run);
-    await inBatches(lines.slice(at, at + batchSize), async (line) => {
-      const spec = { ...line.spec, dependants: dependants.get(line.spec.id) ?? [] };
-      await putLine(ports, run, spec, phase, known.get(line.spec.id), ttl);
-      await putOpen(ports, run, line, phase, ttl);
-      await alsoPut?.(spec);
-    });
+    const batch = lines.slice(at, at + bulkWrites).map((line) => ({ ...line, spec: { ...line.spec, dependants: dependants.get(line.spec.id) ?? [] } }));
+    // Line items come first, because open work without its line could never finish. The other items only have to precede the swap.
+    await together(batch.map(({ spec }) => putLine(ports, run, spec, phase, known.get(spec.id), ttl)));
+    const others = [
+      ...batch.map((line) => () => putOpen(ports, run, line, phase, ttl)),
+      ...batch.map(
+        ({ spec }) =>
+          async () =>
+            alsoPut?.(spec),
+      ),
+    ];
+    await inBatches(others, (put) => put(), bulkWrites);
   }
   return undefined;
 }
@@ -96,8 +102,9 @@ async function putLine(
 ): Promise<void> {
   const key = lineKey(run.id, spec.id);
   const { round } = run;
+  const scope = phase === 'applying' && appliesPlan(run.kind) ? { scope: runScope(run) } : {};
   if (!known) {
-    await write(ports, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl } }, absent);
+    await write(ports, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl, ...scope } }, absent);
     return;
   }
   // mutation-point: phase.line-exists
@@ -115,7 +122,7 @@ async function putLine(
     ...(phase === 'rolling-back' ? [] : ['applied']),
   ];
   // mutation-point: phase.reset-line
-  const change = { set: { spec, round, phase, until: 0, ...applied }, remove };
+  const change = { set: { spec, round, phase, until: 0, ...scope, ...applied }, remove };
   await write(ports, key, change, all(equal('round', known.round), equal('phase', known.phase)));
 }
 

@@ -1,5 +1,6 @@
 import { controlFormat } from '../../../events/control-message.ts';
 import type { LineMessage } from '../../../events/line-message.ts';
+import { together } from '../../errors/together.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
@@ -24,8 +25,13 @@ export async function swapPhase(
   change: RunChange,
 ): Promise<Run | undefined> {
   const now = new Date(ports.clock.now()).toISOString();
-  const swapped = await saveRun(ports, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']);
-  if (swapped) await queueReady(ports, swapped);
+  // The work items are complete before the swap, and no job changes them until it has won, so they can be read meanwhile.
+  const [swapped, open] = await together([
+    saveRun(ports, run, { ...change, phase, step: freedStep(run), since: now }, ['cursor']),
+    readOpenWork(ports, { id: run.id, round: change.round ?? run.round, phase }),
+  ]);
+  const ready = open.filter(({ after }) => after.length === 0).map(({ line }) => line);
+  if (swapped) await queueLines(ports, swapped, ready);
   return swapped;
 }
 
@@ -35,18 +41,9 @@ interface OpenWork {
   readonly after: readonly string[];
 }
 
-export async function readOpenWork(ports: Pick<Ports, 'table'>, run: Run): Promise<OpenWork[]> {
+export async function readOpenWork(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id' | 'round' | 'phase'>): Promise<OpenWork[]> {
   const items = await ports.table.query(runPartition(run.id), openPrefix(run.round, run.phase));
   return items.map((item) => ({ line: item['line'] as string, after: [...((item['after'] as Set<string> | undefined) ?? [])] }));
-}
-
-async function queueReady(ports: Pick<Ports, 'table' | 'queues'>, run: Run): Promise<void> {
-  const ready = (await readOpenWork(ports, run)).filter((open) => open.after.length === 0);
-  await queueLines(
-    ports,
-    run,
-    ready.map((open) => open.line),
-  );
 }
 
 export async function queueLines(ports: Pick<Ports, 'queues'>, run: Run, lines: readonly string[], delaySeconds = 0): Promise<void> {

@@ -1,4 +1,6 @@
-import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
+import type { Problem } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
+import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState, checkScopeHistory } from '../../lifecycle/prepare/check-commit.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
@@ -6,7 +8,7 @@ import { protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
-import { transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
+import { predecessorOf, transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
@@ -15,6 +17,8 @@ import { publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { dropNotes, ensureHead, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
+import { channelKey, freezeKey, ledgerPrefix, linePrefix, runPartition, runSecretsKey, scopePartition } from '../../table/keys.ts';
+import { readAhead } from '../../table/read-ahead.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
 import { loadForRun } from './prepare-plan.ts';
@@ -37,29 +41,60 @@ export async function prepareApply(ports: Ports, run: Run): Promise<void> {
   await (outdated ? closeEarly(ports, run, outdated.is, outdated.why) : prepareForApproval(ports, run, loaded, protects));
 }
 
-/**
- * Prepares an apply that needs no approval. The head is created before GitHub is queried, so if the pull request closes afterwards, that event
- * finds the scope and destroys it.
- */
-async function applyWithoutApproval(ports: Ports, initial: Run, loaded: LoadedPlan): Promise<void> {
+/** Prepares an apply that needs no approval. */
+async function applyWithoutApproval(base: Ports, initial: Run, loaded: LoadedPlan): Promise<void> {
   const leased = withLeaseTtl(initial, loaded.policy);
-  const held = await takeLease(ports, leased);
+  const held = await takeLease(base, leased);
   if (!held) return;
-  const head = await ensureHead(ports, runAddress(initial), held.tenure);
-  const verdict = await checkBranchState(ports, initial);
-  if (verdict.is === 'superseded' || verdict.is === 'stale') return closeEarly(ports, initial, verdict.is, verdict.why);
-  if (verdict.is === 'destroy') return prepareDestroy(ports, initial);
-  const outdated = await checkScopeHistory(ports, initial, head);
-  if (outdated) return closeEarly(ports, initial, outdated.is, outdated.why);
+  // All three follow the fencing, and only the first writes. An incomplete ledger matters only if the run goes on to apply.
+  const [{ head, verdict, freeze }, [verified], table] = await together([
+    checkUnderLease(base, initial, held.tenure),
+    Promise.allSettled([verifyLedgerComplete(base, initial)]),
+    readForPrepare(base, initial),
+  ]);
+  if (verdict.is === 'superseded' || verdict.is === 'stale') return closeEarly(base, initial, verdict.is, verdict.why);
+  if (verdict.is === 'destroy') return prepareDestroy(base, initial);
+  if (freeze) return closeEarly(base, initial, 'failed', freeze.message, freeze);
+  if (verified.status === 'rejected') throw verified.reason;
 
-  if (await endIfFrozen(ports, initial)) return;
-  await verifyLedgerComplete(ports, initial);
-  const run = await setRunKind(ports, initial, 'apply', held.tookOver);
+  const ports = { ...base, table };
+  // This only finds out whether there is another scope to inherit from. The transfer reads it again.
+  const [run, predecessor] = await together([setRunKind(ports, initial, 'apply', held.tookOver), predecessorOf(ports, initial)]);
   await takeScope(ports, run, held.tenure, head);
-  await transferOwnership(ports, run, held.tenure);
+  if (predecessor) await transferOwnership(ports, run, held.tenure);
   await publishStart(ports, run);
   const { leaseTtlMs } = leased;
   await prepareLines(ports, run, loaded, { kind: 'apply', warnings: loaded.warnings, ...(leaseTtlMs !== undefined && { leaseTtlMs }) }, held.tenure);
+}
+
+interface ScopeChecks {
+  readonly head: Head;
+  readonly verdict: Awaited<ReturnType<typeof checkBranchState>>;
+  readonly freeze?: Problem | undefined;
+}
+
+/** The head is created before GitHub is queried, so if the pull request closes afterwards, that event finds the scope and destroys it. */
+async function checkUnderLease(ports: Ports, run: Run, tenure: Tenure): Promise<ScopeChecks> {
+  // The freeze has to be read under the lease, but does not depend on the head or on GitHub. If they are slow, it is read again.
+  const [head, table] = await together([ensureHead(ports, runAddress(run), tenure), readAhead(ports, [freezeKey(run.repository.id, run.environment)])]);
+  const verdict = await checkBranchState(ports, run);
+  if (verdict.is !== 'apply') return { head, verdict };
+  const outdated = await checkScopeHistory(ports, run, head);
+  return outdated ? { head, verdict: outdated } : { head, verdict, freeze: await findBlockingFreeze({ ...ports, table }, run) };
+}
+
+/**
+ * Under the lease and the step claim, only this step changes the ledger, the lines and the secrets, and it writes them conditionally. The
+ * published ids only save a search at GitHub.
+ */
+function readForPrepare(ports: Ports, run: Run): Promise<Ports['table']> {
+  const scope = runScope(run);
+  return readAhead(ports, [
+    { pk: scopePartition(scope), prefix: ledgerPrefix },
+    { pk: runPartition(run.id), prefix: linePrefix },
+    runSecretsKey(run.id),
+    channelKey(scope),
+  ]);
 }
 
 /** Supersedes other open runs, consumes event notes and clears the tombstone. */

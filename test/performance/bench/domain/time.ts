@@ -1,5 +1,6 @@
-import { atLeast, type Row, withoutBudget } from '../row.ts';
+import { atLeast, type Row } from '../row.ts';
 import { type DomainBench, linesOf, openDomain, type RunCounts } from './runs.ts';
+import { webhookToComment } from './webhook-to-comment.ts';
 
 interface Setting {
   readonly lines: number;
@@ -37,17 +38,18 @@ export async function timeAgainstBound(): Promise<Row[]> {
     for (const kind of kinds) runs.push(timed(kind, setting, await played(bench, kind, setting)));
     rows.push(row(setting, runs));
   }
-  return [...rows, await withSlowStores()];
+  return [...rows, await withSlowStores(), ...(await webhookToComment())];
 }
 
-/** Adds table latency, which the bound ignores, to show a more realistic figure. Has no budget. */
+/** Adds table latency, which the bound ignores, to show a more realistic figure. */
 export async function withSlowStores(): Promise<Row> {
   const setting = { lines: 200, latency: 100, concurrency: 50, depth: 1 };
   const bench = openDomain({ lines: setting.concurrency, latency: setting.latency, storeLatency: 5 });
   const runs: Timed[] = [];
   for (const kind of kinds) runs.push(timed(kind, setting, await played(bench, kind, setting)));
   const value = Math.min(...runs.map((run) => run.percent));
-  return withoutBudget('scheduling efficiency, N 200, L 100 ms, C 50, K 1, 5 ms per table request', {
+  return atLeast('scheduling efficiency, N 200, L 100 ms, C 50, K 1, 5 ms per table request', 60, {
+    sound: runs.every((run) => run.sound),
     value,
     unit: ' %',
     details: runs.map((run) => run.text),

@@ -1,7 +1,8 @@
 import { createHmac } from 'node:crypto';
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
+import { pullHook } from '../../../simulation/crash/hooks.ts';
 import { handlersOf, webhookSecret } from '../../../support/harness/handlers.ts';
-import { commitOf, createHarness, type Harness, repository } from '../../../support/harness/harness.ts';
+import { createHarness, type Harness } from '../../../support/harness/harness.ts';
 import { atMost, type Row, withoutBudget } from '../row.ts';
 import { itemRegistry } from './item-op.ts';
 import { itemProvider } from './item-provider.ts';
@@ -10,7 +11,7 @@ import { playOut, simulatedWaits } from './simulated-time.ts';
 
 /** Assumed latencies in ms. A message takes `send` to be accepted and a further `delivery` to reach a warm function. */
 const latency = { table: 5, bucket: 20, send: 10, delivery: 10 };
-const budgetMs = 1000;
+const budgetMs = 325;
 
 /** Simulated time from a pull request's webhook to its comment, for five new resources. Code and GitHub take no time. */
 export async function webhookToComment(): Promise<Row[]> {
@@ -49,15 +50,7 @@ async function measure(providerLatency: number, depth: number): Promise<{ value:
 }
 
 function openedWebhook(): APIGatewayProxyEventV2 {
-  const { id, owner, name, defaultBranch } = repository;
-  const repo = { id: Number(id), name, full_name: `${owner}/${name}`, owner: { login: owner }, default_branch: defaultBranch };
-  const body = JSON.stringify({
-    action: 'opened',
-    repository: repo,
-    installation: { id: 1 },
-    sender: { login: 'mona', type: 'User' },
-    pull_request: { number: 1, head: { sha: commitOf('head'), ref: 'feat-1', repo }, base: { ref: defaultBranch, repo } },
-  });
+  const body = JSON.stringify(pullHook('opened', 1, 'head').payload);
   const signature = `sha256=${createHmac('sha256', webhookSecret).update(body).digest('hex')}`;
   const headers = { 'content-type': 'application/json', 'x-github-event': 'pull_request', 'x-github-delivery': 'bench', 'x-hub-signature-256': signature };
   return { headers, body, isBase64Encoded: false, requestContext: { http: { method: 'POST' } } } as unknown as APIGatewayProxyEventV2;
