@@ -6,7 +6,7 @@ steps:
   - open: feat
     chaos:
       - { provider: neon, drop: true }
-      - { provider: neon, on: GET /**, skip: 1, times: 10000, fail: { status: 429 } }
+      - { provider: neon, on: GET /**, skip: 2, times: 10000, fail: { status: 429 } }
     except: { leftovers: the intent stays until Neon answers }
     expect: { status: failed, lines: { db: rollback_failed }, log: "!dead" }
   - push: true

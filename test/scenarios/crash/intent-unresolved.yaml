@@ -6,7 +6,7 @@ steps:
   - open: feat
     chaos:
       - { provider: neon, on: POST /projects/*/branches, drop: true }
-      - { provider: neon, on: "GET /projects/*/branches", skip: 1, times: 999, fail: { status: 500 } }
+      - { provider: neon, on: "GET /projects/*/branches", skip: 2, times: 999, fail: { status: 500 } }
     except: { leftovers: the open intent is under test, replay: finalizing would repeat the lookup }
     expect: { status: failed, codes: [INTENT_UNRESOLVED], ledger: { db: ["intent branch:feat"] }, neon: [feat] }
   - close: true

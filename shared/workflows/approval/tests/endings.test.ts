@@ -188,7 +188,7 @@ describe('a dead letter after an approved first round', () => {
 
 test('the state machine is notified only after a multi-step approval check has stored all lines', async () => {
   const harness = createHarness();
-  const many = Array.from({ length: 60 }, (_, at) => ({ id: `n${at}`, things: { [`n${at}`]: '1' } }));
+  const many = Array.from({ length: 140 }, (_, at) => ({ id: `n${at}`, things: { [`n${at}`]: '1' } }));
   const run = await runAwaitingApproval(harness, many);
   const { write } = harness.memory.table;
   Object.assign(harness.memory.table, {

@@ -42,7 +42,7 @@ export async function timeAgainstBound(): Promise<Row[]> {
 }
 
 /** Adds table latency, which the bound ignores, to show a more realistic figure. */
-export async function withSlowStores(): Promise<Row> {
+async function withSlowStores(): Promise<Row> {
   const setting = { lines: 200, latency: 100, concurrency: 50, depth: 1 };
   const bench = openDomain({ lines: setting.concurrency, latency: setting.latency, storeLatency: 5 });
   const runs: Timed[] = [];

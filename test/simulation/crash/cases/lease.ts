@@ -1,5 +1,6 @@
 /** Delayed writes by a former lease holder (P3, P4). */
 
+import { readAheadMs } from '../../../../shared/table/read-ahead.ts';
 import { scopeOf } from '../../../support/harness/harness.ts';
 import { receives } from '../../../support/ports/redelivery.ts';
 import { pullHook } from '../hooks.ts';
@@ -83,7 +84,7 @@ export const leaseCases: readonly Case[] = [
     async play(simulator) {
       await open(simulator, one);
       const late = await deliverUntil(simulator, line('a'));
-      await late.until(({ port, method, about }) => port === 'table' && method === 'get' && about.includes('"sk":"LEDGER#a"'));
+      await untilReadAgain(simulator, late, 'table.get "sk":"LEDGER#a"');
       simulator.harness.clock.advance(pastLease);
       await close(simulator);
       await deliverDue(simulator);
@@ -102,7 +103,7 @@ export const leaseCases: readonly Case[] = [
       simulator.harness.provider.faults.fail(({ method, name }) => method === 'POST' && name === 'b', refused);
       const late = await deliverUntil(simulator, isOfRun(simulator));
       const [mail] = simulator.delivered.slice(-1);
-      await late.until('table.query LINE#');
+      await untilReadAgain(simulator, late, 'table.query LINE#');
       simulator.harness.clock.advance(pastClaim);
       if (mail) simulator.redeliver(mail);
       const undoing = await deliverUntil(simulator, line('a', 'rolling-back'));
@@ -135,3 +136,11 @@ export const leaseCases: readonly Case[] = [
     },
   },
 ];
+
+/** Lets a read-ahead expire, and stops where the worker repeats the read: just before it acts on the result. */
+async function untilReadAgain({ harness }: Simulator, worker: Worker, read: string): Promise<void> {
+  await worker.until(read);
+  harness.clock.advance(readAheadMs + 1);
+  await worker.step();
+  await worker.until(read);
+}
