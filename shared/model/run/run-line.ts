@@ -174,6 +174,8 @@ export interface Requeue {
 
 /** The item `RUN#<id>` / `LINE#<line>`. `result` is there exactly when the line is final for its round and phase. */
 export interface RunLine {
+  /** The scope key of an apply, so that a job can read its lease and ledger line without waiting for the run. Older versions omit it. */
+  readonly scope?: string;
   readonly run: string;
   readonly spec: LineSpec;
   readonly round: number;
