@@ -1,5 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
-import { type Entry, isOrphan } from '../../model/ledger/entry.ts';
+import { isOrphan } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 
@@ -22,16 +22,4 @@ export function reidentifiedByRecipe({ line: { spec }, ledger }: InspectContext,
     hint: 'Revert the change to the recipe. To switch resources instead, give the line a new id; the old resource becomes an orphan.',
     details: { line: id, recipe: recipe.name },
   };
-}
-
-/** Records the line's recipe on an unchanged resource, such as one first written without a recipe. Undefined if the entry is up to date. */
-export function withCurrentRecipe(
-  {
-    line: {
-      spec: { recipe },
-    },
-  }: InspectContext,
-  entry: Entry,
-): Entry | undefined {
-  return recipe && (entry.recipe?.name !== recipe.name || entry.recipe.locator !== recipe.locator) ? { ...entry, recipe } : undefined;
 }

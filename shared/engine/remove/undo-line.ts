@@ -96,6 +96,7 @@ async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult)
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   // mutation-point: undo.check-delete-effect
   if (found && !context.mayWrite(deleteEffect(entry, found))) return { ...undone, moved: true };
+  if (live && op.retains?.(live)) return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (destroy: keep)`] });
   const changed = found ? differsFromEntry(entry, found) : entry.deletedThough === context.run.id;
   const marked = live && changed ? await markChanged(context, entry) : ledger;
   if (live) await op.destroy(live, call);

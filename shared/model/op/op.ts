@@ -94,6 +94,8 @@ export interface Op<L = unknown> {
   apply(params: ResolvedParams, reading: Reading<L>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied>;
   /** Reads one recorded resource by id, or by key for an intent. */
   lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined>;
+  /** Whether the line asked to leave the resource in place, so that a removal only drops it from the ledger. */
+  retains?(resource: LiveResource): boolean;
   /** Deletes a resource. Must succeed if it is already gone. */
   destroy(resource: LiveResource, call: OpCall): Promise<void>;
   /** Extracts a resource's current value from `reading`; undefined if the provider hides it. Omit if the op never overwrites. Pure. */
