@@ -26,7 +26,7 @@ export function stalePlanText(stop: PlanStale, report: Pick<RunReport, 'lines' |
   const { done = [] } = report;
   const names = changedResourceNames(stop, resourceLabelsOf(report));
   const drift = stop.step === 'guard' ? 'the live state' : `the live state of line ${code(stop.step)}`;
-  const unnamed = { state: 'the ledger', recipe: 'a recipe', drift }[stop.cause];
+  const unnamed = { state: stop.recipe ? 'a recipe' : 'the ledger', drift }[stop.cause];
   const changed = names.length > 0 ? `${listOf(names)} ${names.length === 1 ? 'has' : 'have'}` : `${unnamed} has`;
   return `Approved plan ${code(shortDigest(stop.approved))} is out of date: ${changed} changed. ${done.length === 0 ? 'Nothing was applied' : `Already applied: ${listOf(done)}`}`;
 }

@@ -133,7 +133,7 @@ export function stopText(stop: PlanStale, round: number, known: ResourceLabels =
     return `Line ${step} waited for its dependencies in plan ${shortDigest(approved)}. ${planned}`;
   }
   const line = step === 'guard' ? 'The live state' : `The resources of line ${step}`;
-  const moved = { state: 'The ledger', recipe: 'A recipe', drift: line }[cause];
+  const moved = { state: stop.recipe ? 'A recipe' : 'The ledger', drift: line }[cause];
   const next =
     replanned === null
       ? round > stopped

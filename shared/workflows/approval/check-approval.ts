@@ -10,7 +10,7 @@ import { publishStart } from '../../reporting/publish/publish.ts';
 import { showApproved } from '../../reporting/publish/slack-card.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { closeApprovalRequest } from '../../store/approvals/approval-request.ts';
-import { isStale, recordStale } from '../../store/approvals/stale-plans.ts';
+import { isStale, recordRecipeChanged, recordStale } from '../../store/approvals/stale-plans.ts';
 import { dropNotes, ensureHead, type Head } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
@@ -40,7 +40,7 @@ export async function checkApproval(ports: Ports, run: Run): Promise<void> {
   const plan = await findPlanDocument(ports.objects, consumed.digest, approvedWork.hash);
   if (!plan.document) return closeEarly(ports, run, 'failed', plan.problem.message, plan.problem);
   if (approvedWork.recipes !== undefined && plan.document.plan.recipes !== approvedWork.recipes) {
-    await recordStale(ports, run, 'guard', 'recipe');
+    await recordRecipeChanged(ports, run);
     return replan(ports, run);
   }
   // mutation-point: approval.state-digest

@@ -45,6 +45,7 @@ describe('example plans', () => {
         body.includes('clerk') ||
         singleProviderPages.test(page) ||
         page === 'docs/guides/http.md' || // in test/contract/http
+        page === 'docs/guides/recipes.md' || // in test/e2e/recipes.full.test.ts
         ['README.md', 'docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
     );

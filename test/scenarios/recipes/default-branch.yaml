@@ -1,5 +1,5 @@
 name: Recipes come from the default branch, and destroy works without them
-rules: [R1.69]
+rules: [I8]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A recipe cannot reach a host that policy does not allow
-rules: [R1.69]
+rules: [R1.42]
 policy:
   version: 1
   environments:

@@ -1,5 +1,5 @@
 name: A recipe edit that would re-identify a resource blocks the line until it gets a new id
-rules: [R1.69]
+rules: [I3, I5]
 policy:
   version: 1
   environments:

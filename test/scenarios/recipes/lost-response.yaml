@@ -1,5 +1,5 @@
 name: A built-in recipe creates once despite a lost response and duplicate messages, and hides its secrets
-rules: [I2]
+rules: [I1, I8, I10]
 policy:
   version: 1
   environments:

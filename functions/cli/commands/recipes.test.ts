@@ -1,0 +1,52 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Selector } from '../model/input.ts';
+import type { Screen } from '../model/result.ts';
+import { recipesCommand } from './recipes.ts';
+import { validate } from './validate.ts';
+
+const screen: Screen = { paint: (_style, text) => text, colour: false, width: 100 };
+const recipe = 'api: { base_url: https://cdn.example }\nops:\n  purge: { kind: action, http: { path: /purge } }\n';
+const selector = { plan: 'release.plan.yaml' } as Selector;
+
+function folderWith(files: Record<string, string>): { cwd: string } {
+  const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-recipes-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  mkdirSync(join(cwd, 'lockkeeper-recipes'));
+  writeFileSync(join(cwd, selector.plan), 'version: 1\nchanges: [{ id: purge, op: action, recipe: cdn.purge }]\n');
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, 'lockkeeper-recipes', name), text);
+  return { cwd };
+}
+
+describe('lockkeeper recipes', () => {
+  it('lists built-in and repository recipes with an example line', () => {
+    const text = recipesCommand({}, folderWith({ 'cdn.yaml': recipe, 'README.md': 'Notes' })).text(screen);
+    expect(text).toContain('recipe: stripe.coupon');
+    expect(text).toContain('cdn.purge (lockkeeper-recipes/cdn.yaml)\n  - { id: cdn_purge, adapter: http, op: action, recipe: cdn.purge }');
+  });
+
+  it('shows one provider in detail', () => {
+    const { document, text } = recipesCommand({ recipe: 'datadog' }, folderWith({}));
+    expect(document['recipes']).toMatchObject([{ host: 'api.datadoghq.com', credentials: ['DD_API_KEY', 'DD_APP_KEY'] }]);
+    expect(text(screen)).toContain('status (live / paused, default live)');
+  });
+
+  it('suggests a name', () => {
+    expect(() => recipesCommand({ recipe: 'strpe' }, folderWith({}))).toThrow('did you mean `stripe`');
+  });
+});
+
+describe('lockkeeper validate', () => {
+  it('accepts a recipe that is not merged yet', () => {
+    expect(validate(selector, folderWith({ 'cdn.yaml': recipe })).text(screen)).toContain('lockkeeper-recipes/cdn.yaml is valid');
+  });
+
+  it('reports used, unused and misnamed recipe files once each', () => {
+    const broken = recipe.replace('action', 'acton');
+    const { exit, document } = validate(selector, folderWith({ 'cdn.yaml': broken, 'other.yaml': broken, 'third.yml': recipe }));
+    expect(exit).toBe(2);
+    expect(document['problems']).toMatchObject(['cdn.yaml', 'other.yaml', 'third.yml'].map((name) => ({ at: { file: `lockkeeper-recipes/${name}` } })));
+  });
+});

@@ -1,0 +1,9 @@
+import { expect, it } from 'vitest';
+import { adapters as custom } from '../../adapters.ts';
+import { registry } from '../../shared/adapters/registry.ts';
+import { adapterChecks } from './provider-checks.ts';
+
+it('the provider table has every built-in adapter', () => {
+  const known = ['http', 'manual', ...Object.keys(adapterChecks), ...custom.map(({ adapter }) => adapter)];
+  expect(registry.adapters().filter((adapter) => !known.includes(adapter))).toEqual([]);
+});
