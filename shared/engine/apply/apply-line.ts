@@ -16,12 +16,12 @@ import { entryFor, inspect, reconciles, registerOutputs } from '../inspect/inspe
 import { fingerprintOnceOutputs, hasOnceInputs, onceInputs, onceValues } from '../inspect/once-outputs.ts';
 import { ownedByOther } from '../inspect/ownership-conflict.ts';
 import { underParentLock } from '../inspect/parent.ts';
-import { withCurrentRecipe } from '../inspect/recipe-identity.ts';
 import { isReplaced, pendingReplacement, removeReplaced } from '../inspect/replace.ts';
 import { rotationNote } from '../inspect/rotation.ts';
 import { withheldIds } from '../values/secret-in-identity.ts';
 import { inheritEntry } from './inherit.ts';
 import { dropIntent } from './intents.ts';
+import { hasOutdatedSettings } from './outdated-settings.ts';
 import { recordIntents, saveEntries } from './record-intents.ts';
 
 /** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
@@ -171,10 +171,11 @@ function observedEntry(job: ApplyContext, resource: EvaluatedResource, ownedElse
   if (!live || ownedElsewhere.has(change.key)) return undefined;
   if (verdict.do === 'adopt') return entryFor(job, resource, live, 'adopted', job.tenure.fence);
   if (verdict.do === 'own') return entryFor(job, resource, live, 'lockkeeper', job.tenure.fence);
+  if (verdict.do === 'nothing' && standing.entry && hasOutdatedSettings(standing.entry, job.line.spec, live))
+    return entryFor(job, resource, live, standing.entry.createdBy, job.tenure.fence);
   const inputs = onceInputs(job);
   if (verdict.do === 'nothing' && standing.entry && inputs && !hasOnceInputs(standing.entry, inputs))
     return { ...standing.entry, onceInputs: inputs, onceValues: onceValues(job, standing.entry) };
-  if (verdict.do === 'nothing' && standing.entry) return withCurrentRecipe(job, standing.entry);
   if (verdict.do !== 'refresh' || !standing.entry) return undefined;
   const replaced = standing.entry.id !== undefined && standing.entry.id !== live.id;
   return entryFor(job, resource, live, replaced ? 'adopted' : standing.entry.createdBy, job.tenure.fence);

@@ -93,7 +93,9 @@ export interface PlanStale {
   readonly round: number;
   /** `guard` (the approval check), or the id of the line that detected the change. */
   readonly step: string;
-  readonly cause: 'state' | 'drift' | 'recipe';
+  readonly cause: 'state' | 'drift';
+  /** The state that changed is a recipe. Not a `cause` of its own, because older CLIs reject unknown causes. */
+  readonly recipe?: true;
   /** The stop was expected: the line is a stack that could not be planned before its dependencies were applied. */
   readonly waited?: true;
   readonly approved: string;

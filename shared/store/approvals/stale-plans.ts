@@ -25,7 +25,7 @@ export async function recordStale(
   run: Pick<Run, 'id' | 'round' | 'honoured' | 'question'>,
   step: string,
   cause: PlanStale['cause'],
-  found: ReplanResult & Pick<PlanStale, 'waited'> = notReplanned,
+  found: ReplanResult & Pick<PlanStale, 'waited' | 'recipe'> = notReplanned,
 ): Promise<boolean> {
   const approved = run.honoured?.digest ?? run.question?.digest ?? '';
   const entry: PlanStale = { round: run.round, step, cause, approved, ...found };
@@ -37,6 +37,10 @@ export async function recordStale(
 /** Ends the round because a pending stack can be planned now. */
 export const recordWaitEnded = (ports: Pick<Ports, 'table' | 'clock' | 'ids'>, run: Run, line: string): Promise<boolean> =>
   recordStale(ports, run, line, 'drift', { ...notReplanned, waited: true });
+
+/** Ends the round because a recipe changed after the plan was made. */
+export const recordRecipeChanged = (ports: BasePorts, run: Run): Promise<boolean> =>
+  recordStale(ports, run, 'guard', 'state', { ...notReplanned, recipe: true });
 
 /** Whether the round has a stale record. The approval check and the lines test this before reading live state. */
 export async function isStale(ports: Pick<Ports, 'table'>, run: Pick<Run, 'id' | 'round'>): Promise<boolean> {
