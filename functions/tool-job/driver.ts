@@ -1,4 +1,5 @@
 import type { StackChange, StackOutput, StackPlan, StateVersion, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
+import type { DownloadCache } from './cache/download-cache.ts';
 import type { RunTool } from './run-tool.ts';
 import type { ToolLog } from './tool-log.ts';
 
@@ -20,6 +21,7 @@ export interface DriverContext {
   readonly sleep: (ms: number) => Promise<void>;
   /** Collects tool output and masks secrets in it. */
   readonly log: ToolLog;
+  readonly cache?: DownloadCache | undefined;
   /** Adds a warning to the run's report. */
   readonly warn: (warning: ToolWarning) => void;
 }

@@ -4,6 +4,8 @@ import type { SourceTree } from '../../shared/iac/checkout/tree.ts';
 import { decryptObject, sha256Of } from '../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
 import type { EncryptedObjectRef, StackPlan, Tool, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
+import { openDownloadCache } from './cache/download-cache.ts';
+import type { CacheStore } from './cache/store.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './checkout/check-out.ts';
 import type { ApplyResult, DriverContext, DriverFactory, PlanToApply, ToolDriver } from './driver.ts';
 import { installTool } from './install/install.ts';
@@ -11,6 +13,7 @@ import { versionsToInstall, versionWarning } from './install/versions.ts';
 import type { PrivateFolder } from './private-folder.ts';
 import { publicDiagnostic } from './public-diagnostic.ts';
 import { pulumiDriver } from './pulumi/driver.ts';
+import { withCachedPackages } from './pulumi/package-cache.ts';
 import { createProcessRunner } from './run-tool.ts';
 import { pathInSource } from './source.ts';
 import { terraformDriver } from './terraform/driver.ts';
@@ -32,6 +35,7 @@ export interface JobRuntime {
   readonly folder: PrivateFolder;
   /** Reads an encrypted object from the bucket. Returns undefined if it does not exist. */
   readonly object: (name: string) => Promise<string | undefined>;
+  readonly cacheStore?: CacheStore;
   /** The job's `PATH`. */
   readonly path: string;
   /** Download the tool from its release site instead of using one on `PATH`. */
@@ -78,7 +82,7 @@ const causeOf = (work: ToolWork): 'plan-failed' | 'apply-failed' => (work.do ===
 type WorkResult = { readonly did: 'planned'; readonly plan: StackPlan } | ({ readonly did: 'applied'; readonly plan?: StackPlan } & ApplyResult);
 
 async function prepareAndRun(work: ToolWork, runtime: JobRuntime, log: ToolLog, warn: DriverContext['warn']): Promise<WorkResult> {
-  const { folder, began, ending, graceMs, sleep, fetchesTool, runs = createProcessRunner } = runtime;
+  const { folder, began, ending, graceMs, sleep, fetchesTool, cacheStore, runs = createProcessRunner } = runtime;
   const [source, home, tmp, own] = ['source', 'home', 'tmp', 'own'].map((name) => join(folder.path, name)) as [string, string, string, string];
   for (const directory of [home, tmp, own]) mkdirSync(directory, { mode: 0o700 });
   // Verify the saved plan first, so that nothing runs if it was altered.
@@ -88,17 +92,19 @@ async function prepareAndRun(work: ToolWork, runtime: JobRuntime, log: ToolLog, 
   const path = await resolveToolPath(work, runtime, tree, approved);
   const environment = { ...work.environment, PATH: path, HOME: home, TMPDIR: tmp };
   const run = runs({ cwd: root, environment, ending, graceMs, guard: folder.guard });
-  const job: DriverContext = { work, source, root, folder: own, machine: fetchesTool ? 'temporary' : 'persistent', began, log, warn, run, sleep };
-  return runDriver(job, tree, approved).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, log.text())));
+  const cache = cacheStore && work.cacheKey ? openDownloadCache({ store: cacheStore, key: work.cacheKey, staging: own, log, signal: ending }) : undefined;
+  const job: DriverContext = { work, source, root, folder: own, machine: fetchesTool ? 'temporary' : 'persistent', began, log, warn, run, sleep, cache };
+  return runDriver(job, tree, home, approved).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, log.text())));
 }
 
-async function runDriver(job: DriverContext, tree: SourceTree, approved: PlanToApply | undefined): Promise<WorkResult> {
+async function runDriver(job: DriverContext, tree: SourceTree, home: string, approved: PlanToApply | undefined): Promise<WorkResult> {
   const { work, root, log, warn } = job;
   const driver = createDriver(job);
   const version = await driver.version();
   const mismatch = versionWarning(tree, work, version);
   if (mismatch !== undefined) warn({ code: 'TOOL_WARNING', message: mismatch });
-  await driver.prepare(approved);
+  const prepare = (): Promise<void> => driver.prepare(approved);
+  await (work.tool === 'pulumi' ? withCachedPackages({ ...job, home }, tree, prepare) : prepare());
   checkFetchedModules(tree, root, work);
   if (approved !== undefined) return { did: 'applied', ...(await driver.apply(approved)) };
   const plan = await driver.plan(version);

@@ -3,6 +3,7 @@ import { type JobMailbox, openJobMailbox } from '../../shared/iac/jobs/job-mailb
 import type { ToolWork } from '../../shared/model/iac/tool-work.ts';
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
+import { bucketStore, folderStore } from './cache/store.ts';
 import { watchCancellation } from './cancellation.ts';
 import { executeWork } from './job.ts';
 import { createPrivateFolder } from './private-folder.ts';
@@ -18,6 +19,8 @@ export interface RunJobOptions {
   readonly fetchesTool?: boolean;
   /** Parent of the job's private folder. */
   readonly tmp: string;
+  /** Keeps cached downloads here instead of in the bucket. */
+  readonly cacheFolder?: string | undefined;
   readonly times?: Partial<JobTimings>;
 }
 
@@ -37,7 +40,17 @@ const defaultTimings: JobTimings = { waitMs: 5 * 60_000, lookMs: 2_000, graceMs:
  * Runs one job (P9): claims the mailbox, waits for work, runs it and writes the outcome. Returns `nothing` if another process claimed the
  * token or no work arrived.
  */
-export async function runJob({ place, objects, random, clock, path, fetchesTool = false, tmp, times }: RunJobOptions): Promise<'answered' | 'nothing'> {
+export async function runJob({
+  place,
+  objects,
+  random,
+  clock,
+  path,
+  fetchesTool = false,
+  tmp,
+  cacheFolder,
+  times,
+}: RunJobOptions): Promise<'answered' | 'nothing'> {
   const { waitMs, lookMs, graceMs } = { ...defaultTimings, ...times };
   const mailbox = await openJobMailbox({ objects, job: place.job, random }, { purpose: place.purpose, token: place.token });
   if (mailbox === undefined) return 'nothing';
@@ -49,6 +62,7 @@ export async function runJob({ place, objects, random, clock, path, fetchesTool 
     const outcome = await executeWork(work, {
       folder: createPrivateFolder(tmp, times?.guardGraceMs),
       object: async (name) => (await objects.get(name))?.body,
+      cacheStore: cacheFolder === undefined ? bucketStore(objects, place.purpose) : folderStore(cacheFolder),
       path,
       fetchesTool,
       began: new Date(clock.now()).toISOString(),
@@ -64,11 +78,12 @@ export async function runJob({ place, objects, random, clock, path, fetchesTool 
 }
 
 async function waitForWork(mailbox: JobMailbox, clock: Clock, waitMs: number, lookMs: number): Promise<ToolWork | 'closed'> {
-  const until = clock.now() + waitMs;
-  while (clock.now() < until) {
+  const began = clock.now();
+  while (clock.now() < began + waitMs) {
     const found = await mailbox.input().catch(() => undefined);
     if (found !== undefined) return found;
-    await clock.sleep(Math.min(lookMs, 1000));
+    // Adds at most about a tenth to the wait.
+    await clock.sleep(Math.min(lookMs, 1000, 10 + (clock.now() - began) / 10));
   }
   return mailbox.giveUp();
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
-import { readJobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
+import { cacheFolderVariable, readJobEnvironment } from '../../shared/iac/jobs/job-environment.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
 import { type RunJobOptions, runJob } from './run-job.ts';
@@ -27,6 +27,7 @@ export async function startJob(openBucket: OpenBucket, times?: RunJobOptions['ti
       // The local emulator uses the tools installed on the machine. The CodeBuild image has none.
       fetchesTool: environment['EMBEDDED_STACK'] !== 'yes',
       tmp,
+      cacheFolder: environment[cacheFolderVariable],
       ...(times ? { times } : {}),
     });
   } catch (error) {

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { packedFiles } from '../../../shared/iac/checkout/tar-file.ts';
-import { minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
+import { defaultVersions, minimumVersions, versionFault } from '../../../shared/iac/values/version.ts';
 import { installTool } from './install.ts';
-import { defaultVersions, releaseSites } from './releases.ts';
+import { releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
 /** Builds a deflated zip whose headers have an extra field, as Go writes them. */

@@ -2,9 +2,10 @@ import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { extractSync } from 'tar';
+import { defaultVersions } from '../../../shared/iac/values/version.ts';
 import type { Tool } from '../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../tool-failed.ts';
-import { defaultVersions, type Release, type ReleaseSites, releaseOf, releaseSites } from './releases.ts';
+import { type Release, type ReleaseSites, releaseOf, releaseSites } from './releases.ts';
 import { fileInZip } from './zip.ts';
 
 export interface InstallOptions {

@@ -1,8 +1,5 @@
 import type { Tool } from '../../../shared/model/iac/tool-work.ts';
 
-/** Versions installed when none is pinned: the newest that this release of Lockkeeper was tested with. */
-export const defaultVersions: Readonly<Record<Tool, string>> = { terraform: '1.11.4', tofu: '1.10.6', terragrunt: '1.0.6', pulumi: '3.259.0' };
-
 /** Base URLs of the official release sites. */
 export interface ReleaseSites {
   readonly hashicorp: string;

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
 import { type SourceTree, sourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { defaultVersions } from '../../../shared/iac/values/version.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { scratchFolder } from '../../../test/support/tools/git/repository.ts';
-import { defaultVersions } from './releases.ts';
 import { versionsToInstall, versionWarning } from './versions.ts';
 
 const work = { tool: 'terraform', root: { path: 'infra/net', varFiles: [] }, environment: {} } as const;

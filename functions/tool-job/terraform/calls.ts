@@ -6,7 +6,7 @@ import type { StateVersion, ToolFailureCause } from '../../../shared/model/iac/t
 import type { DriverContext } from '../driver.ts';
 import type { ToolCall, ToolExit } from '../run-tool.ts';
 import { callFailed, collectEvents, type StreamResult } from './call-result.ts';
-import { readState, type StateDocument } from './documents.ts';
+import { type PlanDocument, readState, type StateDocument } from './documents.ts';
 import { variableFiles } from './variable-files.ts';
 
 export type CallOptions = Pick<ToolCall, 'readsBack' | 'environment'>;
@@ -16,6 +16,8 @@ export interface Calls {
   /** The tool's data folder, absolute. */
   readonly data: string;
   readonly call: (args: readonly string[], more?: CallOptions) => Promise<ToolExit>;
+  /** The plan files that this job has parsed, by SHA-256. `show` starts every provider, so it is not repeated. */
+  readonly shown: Map<string, PlanDocument>;
   /** Runs a command that emits JSON events. */
   readonly stream: (args: readonly string[]) => Promise<StreamResult>;
   /** Returns the state's lineage and serial, or undefined if there is no state yet. @throws ToolFailed if the state cannot be read. */
@@ -42,6 +44,7 @@ export function terraformCalls(job: DriverContext, version: string, dataDir: str
   return {
     data,
     call,
+    shown: new Map(),
     stream: (args) => collectEvents((lines) => run({ program, args, environment, lines }), log),
     async pullState(defaultCause) {
       const end = await call(statePullArgs);

@@ -11,6 +11,7 @@ import { createPlan } from './plan.ts';
 import { type PlanBundle, unpackBundle } from './plan-bundle.ts';
 import { restoreFiles } from './plan-files.ts';
 import { detectVersion, type PreparedRoot, prepareRoot } from './prepare.ts';
+import { withCachedProviders } from './provider-cache.ts';
 import { lockFileOf, rejectChangedInputs, watchPlan } from './saved-plan.ts';
 import { deleteWorkspace } from './workspace.ts';
 
@@ -30,7 +31,7 @@ export function terraformDriver(job: DriverContext): ToolDriver {
     calls = terraformCalls(job, version, file !== undefined && bundle === undefined ? join(job.folder, 'data') : '.terraform');
     if (file !== undefined && bundle) writeFileSync(file, bundle.plan);
     if (bundle?.lockFile) writeFileSync(lockFileOf(job), bundle.lockFile);
-    prepared = await prepareRoot(job, calls);
+    prepared = await withCachedProviders(job, calls, () => prepareRoot(job, calls));
     if (bundle) rejectChangedInputs(job, calls, bundle);
   }
 

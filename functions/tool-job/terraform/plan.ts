@@ -47,12 +47,17 @@ export async function createPlan(job: DriverContext, calls: Calls, file: string,
 }
 
 /** Parses a saved plan with `show -json`. @throws ToolFailed `not-understood`, `output-too-large`, or `defaultCause` */
-export async function showPlan(job: DriverContext, { call }: Calls, file: string, defaultCause: 'plan-failed' | 'apply-failed'): Promise<PlanDocument> {
+export async function showPlan(job: DriverContext, { call, shown }: Calls, file: string, defaultCause: 'plan-failed' | 'apply-failed'): Promise<PlanDocument> {
+  const digest = sha256Of(readFileSync(file));
+  const known = shown.get(digest);
+  if (known) return known;
   const end = await call(showArgs(file));
   if (end.end === 'too-large') throw new ToolFailed({ cause: 'output-too-large', message: 'The JSON form of the plan is larger than 32 MB: split the stack.' });
   if (end.end === 'exited' && end.exit !== 0) job.log.append(end.stderr);
   if (!isSuccess(end)) throw callFailed(end, defaultCause, `${job.work.tool} show`);
-  return readPlan(end.stdout, job);
+  const document = readPlan(end.stdout, job);
+  shown.set(digest, document);
+  return document;
 }
 
 /** Terraform ignores undeclared variables with at most a warning, so a misspelled name would apply the default. @throws ToolFailed `plan-failed` */

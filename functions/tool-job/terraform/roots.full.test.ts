@@ -40,6 +40,19 @@ function openRoot(tool: Tool) {
   return { folder: fixture.folder, files, job, plan, apply, providersFrom };
 }
 
+/** Writes a small zip that starts the real provider into the mirror `packed`. */
+function publishProvider(folder: string, provider: string, comment = ''): Uint8Array {
+  const launcher = Buffer.from(`#!/bin/sh\nexec ${mirror}/${provider}/*/*/terraform-provider-archive*\n${comment}`);
+  const zip = zipSync({ 'terraform-provider-archive': [launcher, { os: 3, attrs: 0o755 << 16 }] });
+  mkdirSync(join(folder, 'packed', provider), { recursive: true });
+  const platform = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`;
+  writeFileSync(join(folder, 'packed', provider, `terraform-provider-archive_2.0.0_${platform}.zip`), zip);
+  return zip;
+}
+
+const macLockFile = (provider: string, zh: string): string =>
+  `provider "${provider}" {\n version = "2.0.0"\n hashes = ["h1:${createHash('sha256').update('darwin').digest('base64')}", "zh:${zh}"]\n}\n`;
+
 const expectApplied = (outcome: ToolOutcome, more: object = {}): void =>
   expect(outcome, outcome.did === 'failed' ? `${outcome.message}\n${outcome.words}` : '').toMatchObject({ did: 'applied', differs: [], ...more });
 
@@ -144,14 +157,8 @@ for (const tool of ['terraform', 'tofu'] as const) {
     it.skipIf(mirror === undefined)('accepts a lock file made on a Mac, and restores an archive written outside the checkout', async () => {
       const { folder, files, job, plan, apply, providersFrom } = openRoot(tool);
       const provider = `registry.${tool === 'tofu' ? 'opentofu.org' : 'terraform.io'}/hashicorp/archive`;
-      const launcher = Buffer.from(`#!/bin/sh\nexec ${mirror}/${provider}/*/*/terraform-provider-archive*\n`);
-      const zip = zipSync({ 'terraform-provider-archive': [launcher, { os: 3, attrs: 0o755 << 16 }] });
-      mkdirSync(join(folder, 'packed', provider), { recursive: true });
-      const platform = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`;
-      writeFileSync(join(folder, 'packed', provider, `terraform-provider-archive_2.0.0_${platform}.zip`), zip);
+      const zip = publishProvider(folder, provider);
       const environment = providersFrom(join(folder, 'packed'));
-      const lock = (zh: string): string =>
-        `provider "${provider}" {\n version = "2.0.0"\n hashes = ["h1:${createHash('sha256').update('darwin').digest('base64')}", "zh:${zh}"]\n}\n`;
       files['stack/main.tf'] = `data "archive_file" "z" {
           type = "zip"
           source_file = "main.tf"
@@ -160,10 +167,10 @@ for (const tool of ['terraform', 'tofu'] as const) {
         resource "terraform_data" "a" {
           provisioner "local-exec" { command = "test -s \${data.archive_file.z.output_path}" }
         }`;
-      files['stack/.terraform.lock.hcl'] = lock('0'.repeat(64));
+      files['stack/.terraform.lock.hcl'] = macLockFile(provider, '0'.repeat(64));
       const refused = await job({ environment });
       expect(refused, refused.words).toMatchObject({ cause: 'init-failed', message: expect.stringContaining('providers lock -platform') });
-      files['stack/.terraform.lock.hcl'] = lock(sha256Of(zip));
+      files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
       const planned = await plan({ environment });
       rmSync(join(folder, 'fn.zip'));
       expectApplied(await apply(planned, { environment }));
@@ -238,3 +245,21 @@ describe.skipIf(missing.includes('terragrunt') || missing.includes('tofu'))('ter
     expect(outcome, outcome.words).toMatchObject({ cause: 'plan-failed', message: expect.stringContaining('mock_outputs') });
   });
 });
+
+for (const tool of ['terraform', 'tofu', 'terragrunt'] as const) {
+  it.skipIf(missing.length > 0)(`${tool} takes a provider from the cache, even with a lock file from another platform`, async () => {
+    const { folder, files, job, providersFrom } = openRoot(tool);
+    const provider = `registry.${tool === 'terraform' ? 'terraform.io' : 'opentofu.org'}/hashicorp/archive`;
+    const zip = publishProvider(folder, provider);
+    const work = { environment: providersFrom(join(folder, 'packed')), cacheKey: 'a'.repeat(44) };
+    files['stack/terragrunt.hcl'] = '';
+    files['stack/main.tf'] = 'provider "archive" {}';
+    files['stack/.terraform.lock.hcl'] = macLockFile(provider, sha256Of(zip));
+    expect(await job(work)).toMatchObject({ did: 'planned' });
+    // From here on, a download fails its checksum.
+    publishProvider(folder, provider, '# another build');
+    const cached = await job(work);
+    expect(cached, cached.words).toMatchObject({ did: 'planned', words: expect.stringContaining('Using previously-installed hashicorp/archive') });
+    expect(await job({ ...work, cacheKey: 'b'.repeat(44) })).toMatchObject({ cause: 'init-failed' });
+  });
+}

@@ -13,6 +13,7 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { type Owner, ownedByOther } from '../inspect/ownership-conflict.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
+import { deriveCacheKey } from './cache-key.ts';
 import { stackFingerprintKey, stackKey } from './effects.ts';
 
 /** A stack from a plan line or ledger entry, with the policy settings for its tool. */
@@ -143,6 +144,7 @@ async function buildToolWork(
     ...(purpose === 'plan' && !run.gated ? { discardsPlan: true as const } : {}),
     environment: { ...given.env, ...secret },
     mask: [...new Set([...Object.values(secret), ...texts, ...nestedSecrets(stack), ...masks])],
+    cacheKey: deriveCacheKey(ports.keys.sealing, run, purpose, ports.clock.now()),
     show: given.show,
     ...(isScan(run.kind) || command.do === 'apply' ? {} : { diff: true }),
     fingerprintKey: stackFingerprintKey(ports.keys.fingerprint, identityHash(identity)),
@@ -154,7 +156,7 @@ async function buildToolWork(
 export const nestedSecrets = ({ structured = {}, backend }: Pick<StackLine, 'structured' | 'backend'>): string[] =>
   [...Object.values(structured), backend].flatMap((part) => part?.secrets ?? []);
 
-function secretVariables({ secrets }: StackContext, given: StackSpec): Record<string, string> {
+export function secretVariables({ secrets }: StackContext, given: StackSpec): Record<string, string> {
   return Object.fromEntries(
     Object.entries(given.secrets).flatMap(([name, address]) => {
       const value = secrets.references[address];

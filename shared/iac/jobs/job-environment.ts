@@ -5,6 +5,8 @@ export const tokenVariable = 'LOCKKEEPER_TOOL_TOKEN';
 /** Set on the CodeBuild project. */
 export const purposeVariable = 'LOCKKEEPER_TOOL_PURPOSE';
 export const bucketVariable = 'BUCKET_NAME';
+/** Set for local jobs only. */
+export const cacheFolderVariable = 'LOCKKEEPER_TOOL_CACHE';
 /** Set by CodeBuild and its emulator. */
 const jobVariable = 'CODEBUILD_BUILD_ID';
 

@@ -65,6 +65,8 @@ export interface ToolWork {
   /** No later job will apply this plan, so it need not be saved. */
   readonly discardsPlan?: true;
   readonly environment: Readonly<Record<string, string>>;
+  /** Names and authenticates the job's cached downloads. Without it, nothing is cached. */
+  readonly cacheKey?: string | undefined;
   /** Secrets to mask in all output. */
   readonly mask: readonly string[];
   /** Whether to lock the state. Drift scans do not. */

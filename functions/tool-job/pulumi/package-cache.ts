@@ -1,0 +1,35 @@
+import { join } from 'node:path';
+import type { SourceTree } from '../../../shared/iac/checkout/tree.ts';
+import { digestFiles, packageFiles } from '../../../shared/iac/checkout/watched-files.ts';
+import type { DriverContext } from '../driver.ts';
+
+/** Download folders under `HOME`. None holds credentials or settings, and `pulumi install` still runs. */
+const downloadFolders = [
+  '.pulumi/plugins',
+  '.npm/_cacache',
+  '.cache/yarn',
+  '.yarn/berry/cache',
+  '.local/share/pnpm/store',
+  '.cache/pip',
+  '.cache/pypoetry/artifacts',
+  'go/pkg/mod/cache/download',
+  '.nuget/packages',
+  '.m2/repository',
+];
+
+/** Restores plugins and packages before `install`, and saves the missing ones after it. Projects with the same package files share an entry. */
+export async function withCachedPackages(
+  { cache, work, home }: Pick<DriverContext, 'cache' | 'work'> & { readonly home: string },
+  tree: SourceTree,
+  install: () => Promise<void>,
+): Promise<void> {
+  const manifests = packageFiles(tree, work.root.path);
+  // A YAML program takes any installed version of a plugin, so a plan and its apply could get different ones.
+  const isYaml = /\b(?:runtime|name)"?:\s*["']?yaml\b/m.test(new TextDecoder().decode(tree.files.get(join(work.root.path, 'Pulumi.yaml'))?.body));
+  if (!cache || manifests.length === 0 || isYaml) return install();
+  const id = digestFiles(tree, manifests);
+  const entries = downloadFolders.map((folder) => ({ label: `~/${folder}`, id, folder: join(home, folder) }));
+  const restored = await Promise.all(entries.map((entry) => cache.restore(entry)));
+  await install();
+  await Promise.all(entries.filter((_, index) => restored[index] === undefined).map((entry) => cache.save(entry)));
+}
