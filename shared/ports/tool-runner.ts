@@ -37,4 +37,6 @@ export interface ToolRunner {
   inspect(job: string): Promise<ToolJobDetails>;
   /** Asks the job to stop; poll `state` to confirm. Does nothing if the job has ended. */
   stop(job: string): Promise<void>;
+  /** For a runner whose jobs use installed tools: a text that changes with the tool's version. */
+  installedVersion?(tool: string): Promise<string>;
 }

@@ -21,6 +21,20 @@ export const repositoryPath = z
 /** A file relative to the stack's folder. It may lie in a parent folder; the job refuses one outside the repository. */
 export const relativeFile = z.string().regex(/^[^/\\\p{Cc}][^\\\p{Cc}]*(?<!\/)$/u, 'expected a file relative to `path`, such as `../envs/production.tfvars`');
 
+const watchPattern = z
+  .string()
+  .regex(
+    /^(?![/!])(?:[^\\?[\]{}\p{Cc}]|\$\{ctx\.[\w.]+\})+$/u,
+    'expected a path relative to `path` with only `*` and `**` as wildcards, such as `../shared/**/*.json`',
+  );
+
+export const whenChangedParam = z
+  .union([z.boolean(), z.array(watchPattern)], { error: 'expected `true`, `false` or a list of paths relative to `path`, such as `[../shared/**/*.json]`' })
+  .optional()
+  .describe(
+    'Skip the stack while its files, local modules and inputs match the last successful apply. A list adds paths to watch, relative to `path`. Drift scans still cover it. Default: `false`.',
+  );
+
 /** The error for a workspace or stack name. It quotes the value, because the plan file may show only a template. */
 export const invalidName = (rule: string): { error(issue: { readonly input: unknown }): string } => ({
   error: ({ input }) => `${quoted(String(input))} is not valid: ${rule}. For one per branch or pull request, use \`\${ctx.slug}\``,

@@ -5,7 +5,7 @@ import type { ResolvedParams } from '../../model/op/value.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { noResource } from '../params/no-resource.ts';
 import { keyText } from '../params/param.ts';
-import { declaredOutputs, exactVersion, invalidName, optionalText, repositoryPath, stackVariables } from '../params/stack-params.ts';
+import { declaredOutputs, exactVersion, invalidName, optionalText, repositoryPath, stackVariables, whenChangedParam } from '../params/stack-params.ts';
 import { valueTree } from '../params/value-tree.ts';
 
 const stackName = z
@@ -28,6 +28,7 @@ const params = z.strictObject({
     .optional()
     .describe('Config values, set in a private copy of the stack’s settings file. Lists and maps are set as JSON for `getObject`. Secrets are encrypted.'),
   version: exactVersion('3.259.0').optional().describe('Exact Pulumi version. Default: the installed version, or else the one Lockkeeper was tested with.'),
+  when_changed: whenChangedParam,
   outputs: z.array(outputName).optional().describe('Stack outputs that other lines may use. Secret outputs stay sensitive.'),
 });
 

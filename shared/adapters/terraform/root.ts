@@ -4,7 +4,16 @@ import type { Op } from '../../model/op/op.ts';
 import { isValue, type ResolvedParams } from '../../model/op/value.ts';
 import { templated } from '../../plan/value-forms.ts';
 import { noResource } from '../params/no-resource.ts';
-import { declaredOutputs, exactVersion, invalidName, optionalText, relativeFile, repositoryPath, stackVariables } from '../params/stack-params.ts';
+import {
+  declaredOutputs,
+  exactVersion,
+  invalidName,
+  optionalText,
+  relativeFile,
+  repositoryPath,
+  stackVariables,
+  whenChangedParam,
+} from '../params/stack-params.ts';
 import { valueTree } from '../params/value-tree.ts';
 import { backendConfigParam, parseBackendConfig } from './backend-config.ts';
 
@@ -36,6 +45,7 @@ const params = z.strictObject({
     )
     .optional()
     .meta({ description: 'Input variables, including lists, maps and objects. They override `var_files`.' }),
+  when_changed: whenChangedParam,
   outputs: z.array(outputName).optional().meta({ description: 'Root module outputs that other lines may use. Sensitive outputs stay sensitive.' }),
 });
 

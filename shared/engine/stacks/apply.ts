@@ -42,6 +42,7 @@ import { recordJobEnd, recordNoWrites, type StackApplyContext, saveEntry } from 
 import { stackDrift, stackNames, stackResult } from './result.ts';
 import { hasBegunTool, runUnderLease, type ToolRunStatus } from './run.ts';
 import { isAppliedUpstream, isPlannedBeforeUpstream } from './upstream.ts';
+import { createBaseline, isWatched, skipIfUnchanged } from './when-changed.ts';
 
 /**
  * Applies one stack line. The tool job outlives this function, so each invocation resumes from stored state (P9): claim the stack, mark its
@@ -92,9 +93,10 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   if (approved && !isApplied(job, approved) && (await isPlannedBeforeUpstream(job))) return markStale(job, 'drift', staleMessage(line.spec.id));
   if (approved?.length === 0 && isAppliedUpstream(job, entryOf(job.ledger, identity))) return outputsOnly(job);
   const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
+  const skipped = approved && !isDone ? undefined : await skipIfUnchanged(job, hand);
+  if (skipped) return skipped;
   const hasDependents = line.spec.dependants.length > 0;
-  // An unchanged stack that is not yet in the ledger still runs the tool, so that it gets recorded.
-  if (isDone && !hasDependents && entryOf(job.ledger, identity)) return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
+  if (isDone && !hasDependents && isRecorded(job)) return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
   if (approved && !isDone && savedPlanOf(approved) && !(await isSavedPlanAvailable(job)))
     return markStale(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
 
@@ -113,6 +115,10 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   guard.beforeWrite(ports.timing.storeTimeout);
   return pollApply({ ...owned, ledger: await saveEntry(owned, entry) });
 }
+
+/** An unchanged stack still runs the tool once if the ledger lacks its entry, or a current baseline for `when_changed`. */
+const isRecorded = ({ ledger, hand, run }: StackApplyContext): boolean =>
+  entryOf(ledger, hand.identity) !== undefined && (!isWatched(hand) || ledger.external?.run === run.id);
 
 /** The stack was approved as pending. The next round plans it. */
 async function waitEnded({ ports, run, line: { spec } }: StackApplyContext): Promise<JobOutcome> {
@@ -186,11 +192,12 @@ async function recordSuccess(job: StackApplyContext, record: ToolRecord | undefi
   const entry = entryOf(ledger, hand.identity);
   const found = entry !== undefined && hadExistingResources(ports, entry, outcome.resources, made);
   const plan = planOf(job);
-  const known = { ...(outcome.state ? { state: outcome.state } : {}), applied: { found, ...(plan === undefined ? {} : { plan }) } };
+  const missing = missingOutputs(stored);
+  const baseline = record && !missing && outcome.differs.length === 0 ? await createBaseline(job, hand, record, outcome.outputs, stored) : undefined;
+  const known = { ...(outcome.state ? { state: outcome.state } : {}), applied: { found, baseline, ...(plan === undefined ? {} : { plan }) } };
   const writes = hasWrites(outcome.changes);
   await recordJobEnd(job, record, (one) => finalizedEntry(ports, one, writes ? { ...known, by: job.run.id } : known));
   const drift = outcome.plan ? stackDrift(line.spec, key, outcome.plan.drift) : [];
-  const missing = missingOutputs(stored);
   const notes = {
     ...(drift.length > 0 && writes ? { reconciled: listAddresses(drift.map(({ resource }) => resource.label ?? resource.key)) } : {}),
     ...(outcome.differs.length > 0 ? { differs: listAddresses(outcome.differs) } : {}),

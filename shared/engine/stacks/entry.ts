@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import { truncateAddresses } from '../../model/iac/tool-record.ts';
 import type { StateVersion } from '../../model/iac/tool-work.ts';
-import type { Entry, LedgerLine, StackEntry, StackInputs } from '../../model/ledger/entry.ts';
+import type { Entry, LedgerLine, StackBaseline, StackEntry, StackInputs } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { scalar } from '../../plan/value-forms.ts';
@@ -73,7 +73,7 @@ export function untouchedEntry(entry: Entry): Entry {
 export interface StackJobFacts {
   readonly state?: StateVersion;
   /** Set after a successful apply. `found`: the stack has resources that Lockkeeper did not create. `plan`: SHA-256 of the saved plan. */
-  readonly applied?: { readonly found: boolean; readonly plan?: string };
+  readonly applied?: { readonly found: boolean; readonly plan?: string; readonly baseline?: StackBaseline | undefined };
   /** The interrupted apply started with no state, so Lockkeeper created everything in the stack. */
   readonly fresh?: boolean;
   /** Addresses that an interrupted apply is known to have created. */
@@ -106,6 +106,7 @@ export function finalizedEntry(
       ...stack,
       ...(state ? { state } : {}),
       ...(applied?.plan === undefined ? {} : { applied: applied.plan }),
+      ...(applied?.baseline ? { baseline: applied.baseline } : {}),
       ...(fresh ? { fresh: true as const } : {}),
       ...(applied || made.length === 0 ? {} : { made }),
     },

@@ -24,6 +24,7 @@ import { stackDrift, stackNames, stackResult } from './result.ts';
 import { runForPlan } from './run.ts';
 import { scannedStack, summarizeDriftRecords } from './scan-result.ts';
 import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
+import { skipIfUnchanged } from './when-changed.ts';
 
 /** Whether the line's tool job may still be running. A stopping run must end such a job. */
 export const hasOpenToolJob = ({ tool }: Pick<RunLine, 'tool'>): boolean => isJobOpen(tool);
@@ -52,6 +53,8 @@ export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadV
   const upstream = await pendingUpstream(job);
   const waitingOn = upstream.at(-1);
   if (waitingOn !== undefined) return { result: { ...(await waitingStack(job, stackOp, upstream)), waitingOn } };
+  const skipped = line.tool ? undefined : await skipIfUnchanged(job, resolved);
+  if (skipped) return skipped;
   // A preview of unmerged code must not lock others out of the stack.
   const lock = !isScan(run.kind) && run.options.afterMerge !== true;
   const request = stackRequest(job, resolved, {

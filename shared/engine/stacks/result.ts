@@ -2,10 +2,10 @@
 
 import type { DriftFields } from '../../drift/format/record.ts';
 import { storeUserReadableObject, toolOutputPrefix } from '../../iac/jobs/stored-object.ts';
-import type { EncryptedObjectRef, ToolOutcome } from '../../model/iac/tool-work.ts';
+import type { EncryptedObjectRef, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
-import type { LineResult, NamedResource, StackResult } from '../../model/run/run-line.ts';
+import type { LineResult, NamedResource, StackResult, StackSpec } from '../../model/run/run-line.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { inStack } from './effects.ts';
 import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
@@ -14,16 +14,19 @@ import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
 export async function stackResult(
   ports: WorkerPorts,
   at: { readonly run: string; readonly line: string },
-  { identity }: Pick<ResolvedStack, 'identity'>,
+  { identity, given }: Pick<ResolvedStack, 'identity' | 'given'>,
   outcome: ToolOutcome | undefined,
   more: Pick<StackResult, 'saved' | 'version'> = {},
 ): Promise<Pick<LineResult, 'stack'>> {
   const words = outcome === undefined || outcome.words === '' ? undefined : await storeToolOutput(ports, at, outcome.words);
   const plan = outcome?.did === 'failed' ? outcome.planned : outcome?.plan;
   const diff = plan?.diff ? await storeToolOutput(ports, at, plan.diff) : undefined;
-  const warnings = outcome?.warnings?.map(({ code, message }) => ({ code, message: ports.redactor.mask(message) }));
-  return { stack: { key: identity.key, ...more, ...(warnings ? { warnings } : {}), ...(words ? { words } : {}), ...(diff ? { diff } : {}) } };
+  const warnings = [...(outcome?.warnings ?? []), ...watchWarnings(given)].map(({ code, message }) => ({ code, message: ports.redactor.mask(message) }));
+  return { stack: { key: identity.key, ...more, ...(warnings.length > 0 ? { warnings } : {}), ...(words ? { words } : {}), ...(diff ? { diff } : {}) } };
 }
+
+const watchWarnings = ({ watched }: StackSpec): ToolWarning[] =>
+  watched && 'reason' in watched ? [{ code: 'TOOL_WARNING', message: `\`when_changed\` cannot skip this stack: ${watched.reason}.` }] : [];
 
 /** Tool output is stored masked and encrypted, for authorized users only. */
 const storeToolOutput = (ports: WorkerPorts, { run, line }: { readonly run: string; readonly line: string }, words: string): Promise<EncryptedObjectRef> =>

@@ -1,6 +1,6 @@
 /**
  * Finds the paths that configuration, programs and scripts mention, without evaluating them. A computed part becomes a wildcard, so the result
- * errs towards too many paths. It only ever decides whether a gap blocks a stack.
+ * errs towards too many paths. It decides whether a gap blocks a stack, and which files `when_changed` watches.
  */
 
 export interface Reference {

@@ -16,6 +16,8 @@ export interface Usage {
 interface Walk extends Usage {
   readonly tree: SourceTree;
   readonly root: string;
+  /** Whether to follow data files and folders too. */
+  readonly exhaustive: boolean;
   readonly modules: Set<string>;
   readonly used: Set<string>;
   /** Paths that a plain word happens to name. */
@@ -24,15 +26,24 @@ interface Walk extends Usage {
 
 const moduleFile = /^[^.].*\.(?:tf|tofu)(?:\.json)?$|^terragrunt\.hcl$/s;
 const rootFile = /(?:^terraform|\.auto)\.tfvars(?:\.json)?$|^\.terraform(?:\.lock\.hcl)?$|^terraform\.d$/;
-const programFile = /\.(?:[cm]?[jt]s|py|go|cs|fs|java|csproj)$|(?:^|\/)(?:(?:Pulumi|Main)\.[^/]+|package\.json|go\.mod|requirements\.txt|pyproject\.toml)$/;
+export const programFile =
+  /\.(?:[cm]?[jt]s|py|go|cs|fs|java|csproj)$|(?:^|\/)(?:(?:Pulumi|Main)\.[^/]+|package\.json|go\.mod|requirements\.txt|pyproject\.toml)$/;
 const valuesFile = /\.(?:tfvars|ya?ml|json)$/;
 const scriptFile = /\.(?:sh|bash|py|rb|[cm]?[jt]s)$/;
 export const runsPrograms = /"local-exec"|\bdata\s+"?external\b|"external"\s*:|\brun_cmd\(|_hook\s+"/;
 
 /** Follows links, local modules and mentioned paths from a stack's folder. `extraText` is read as if the root contained it. */
-export function analyzeUsage(tree: SourceTree, { tool, root: line, variables, backendConfig, environment }: Stack, extraText = ''): Usage {
+export const analyzeUsage = (tree: SourceTree, stack: Stack, extraText = ''): Usage => walkStack(tree, stack, extraText, tree.gaps.size > 0);
+
+/** Like {@link analyzeUsage}, and also lists every module, folder and data file that the stack mentions. */
+export function analyzeAllUsage(tree: SourceTree, stack: Stack): Usage & { readonly used: readonly string[] } {
+  const { gaps, texts, modules, used } = walkStack(tree, stack, '', true);
+  return { gaps, texts, used: [...modules, ...used] };
+}
+
+function walkStack(tree: SourceTree, { tool, root: line, variables, backendConfig, environment }: Stack, extraText: string, exhaustive: boolean): Walk {
   const root = resolvePath(tree, '.', line.path) ?? line.path;
-  const walk: Walk = { tree, root, gaps: new Set(), texts: new Map(), modules: new Set(), used: new Set(), named: new Set() };
+  const walk: Walk = { tree, root, exhaustive, gaps: new Set(), texts: new Map(), modules: new Set(), used: new Set(), named: new Set() };
   if (isGap(walk, root)) return walk;
   if (tool === 'pulumi') useProgram(walk);
   else useRoot(walk, line.varFiles);
@@ -71,7 +82,7 @@ function useModule(walk: Walk, folder: string): void {
 /** A Pulumi program may open any file in its folder. For a program at the repository root, only paths mentioned in its code count. */
 function useProgram(walk: Walk): void {
   if (walk.root !== '.') usePath(walk, walk.root);
-  for (const path of walk.tree.gaps.size === 0 ? [] : matchPaths(walk.tree, walk.root, '**'))
+  for (const path of walk.exhaustive ? matchPaths(walk.tree, walk.root, '**') : [])
     if (programFile.test(path) && !path.includes('node_modules/')) follow(walk, read(walk, '.', path), [posix.dirname(path), walk.root]);
   for (const name of namesIn(walk, walk.root, programFile)) read(walk, walk.root, name);
 }
@@ -97,21 +108,21 @@ function follow(walk: Walk, text: string, folders: readonly string[]): void {
       useAs(walk, path, kind);
       const file = walk.tree.files.get(path);
       if (file === undefined || kind === 'word' || walk.texts.has(path)) continue;
-      const holdsPaths = path.endsWith('.hcl') || (valuesFile.test(path) && walk.tree.gaps.size > 0 && file.body.length < 256 * 1024);
+      const holdsPaths = path.endsWith('.hcl') || (valuesFile.test(path) && walk.exhaustive && file.body.length < 256 * 1024);
       if (holdsPaths || (runs && (file.executable || scriptFile.test(path)))) follow(walk, read(walk, '.', path), [posix.dirname(path), walk.root]);
     }
 }
 
 function useAs(walk: Walk, path: string, kind: Reference['kind']): void {
   if (kind === 'word') walk.named.add(path);
-  else if (kind === 'files') isGap(walk, path);
+  else if (kind === 'files' && !walk.tree.files.has(path)) isGap(walk, path);
   else if (kind === 'module' && namesIn(walk, path, moduleFile).length > 0) useModule(walk, path);
   else usePath(walk, path);
 }
 
 /** Marks a file, or a folder and all its contents, as used. */
 function usePath(walk: Walk, path: string): void {
-  if (walk.tree.gaps.size === 0 || walk.used.has(path) || isGap(walk, path)) return;
+  if (!walk.exhaustive || walk.used.has(path) || isGap(walk, path)) return;
   walk.used.add(path);
   for (const below of matchPaths(walk.tree, path, '**')) isGap(walk, below);
 }

@@ -29,7 +29,7 @@ import { closeEarly } from '../finish/close-early.ts';
 import { resolveAccounts } from './accounts.ts';
 import type { LoadedPlan } from './load-plan.ts';
 import { withPreflight } from './preflight.ts';
-import { stackLinks, stackSecrets, storeSources, withStacks } from './prepare-stacks.ts';
+import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-stacks.ts';
 import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
 
 /**
@@ -81,8 +81,8 @@ export async function prepareLines(
     await closeEarly(ports, run, 'failed', refusal.message, refusal);
     return false;
   }
-  const all = await withStacks(ports, run, tenure ? withRedeploys(ports, run, checked) : checked, loaded.policy);
-  const sources = await storeSources(ports, run, inspected.some((line) => isStack(ports, line)) ? [run.commit] : []);
+  const configured = await withStacks(ports, run, tenure ? withRedeploys(ports, run, checked) : checked, loaded.policy);
+  const { lines: all, ...sources } = await withRunSource(ports, run, configured);
   const flags = { ...dashboardFlag(ports, run, loaded.policy), ...scannedFlag(run, loaded.policy), ...(loaded.rollback && { rollback: loaded.rollback }) };
   const change = {
     ...settings,

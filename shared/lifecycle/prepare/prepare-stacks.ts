@@ -14,6 +14,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
+import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
 function stackSpec(policy: Policy, run: Pick<Run, 'environment' | 'options'>): StackSpec {
@@ -69,27 +70,38 @@ export async function withStacks(
  * Stores encrypted source archives, so tool jobs need no repository access. A missing or oversized commit fails only the lines that need it;
  * other code host errors are thrown.
  */
-export async function storeSources(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
-  run: Run,
-  commits: readonly string[],
-): Promise<Pick<Run, 'sources'>> {
+async function storeSources(ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>, run: Run, commits: readonly string[]): Promise<Pick<Run, 'sources'>> {
   const wanted = [...new Set(commits)];
   if (wanted.length === 0) return {};
   const stored: [string, CommitSource][] = [];
-  for (const commit of wanted) stored.push([commit, await storeSource(ports, run, commit)]);
+  for (const commit of wanted) stored.push([commit, (await storeSource(ports, run, commit)).source]);
   return { sources: { ...run.sources, ...Object.fromEntries(stored) } };
+}
+
+/** Stores the run's commit if a stack needs it, and adds the digests that `when_changed` compares. */
+export async function withRunSource(
+  ports: Ports,
+  run: Run,
+  lines: readonly PhaseLine[],
+): Promise<Pick<Run, 'sources'> & { readonly lines: readonly PhaseLine[] }> {
+  if (!lines.some(({ spec }) => spec.stack && spec.deferred === undefined)) return { lines };
+  const { source, archive } = await storeSource(ports, run, run.commit);
+  return { sources: { ...run.sources, [run.commit]: source }, lines: archive ? withWatchedFiles(ports, lines, archive) : lines };
 }
 
 const lineErrorCodes: ReadonlySet<string> = new Set(['SOURCE_TOO_LARGE', 'PROVIDER_NOT_FOUND', 'PLAN_MISSING']);
 
-async function storeSource(ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>, run: Run, commit: string): Promise<CommitSource> {
+async function storeSource(
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'keys' | 'ids'>,
+  run: Run,
+  commit: string,
+): Promise<{ readonly source: CommitSource; readonly archive?: Uint8Array }> {
   try {
-    const bytes = await ports.codeHost.archive(run.repository, commit);
-    return await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), bytes);
+    const archive = await ports.codeHost.archive(run.repository, commit);
+    return { archive, source: await storeEncryptedObject(ports, `${sourcesPrefix}${run.id}/`, ports.ids.fresh(), archive) };
   } catch (error) {
     if (!(error instanceof LockkeeperError) || !lineErrorCodes.has(error.code)) throw error;
-    return { problem: error.problem };
+    return { source: { problem: error.problem } };
   }
 }
 

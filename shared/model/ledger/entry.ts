@@ -106,12 +106,21 @@ export interface StackInputs {
   readonly sealed: string;
 }
 
+/** What `when_changed` needs to skip a stack. */
+export interface StackBaseline {
+  readonly inputs: Fingerprint;
+  /** The line's outputs, encrypted with the long-lived key. */
+  readonly sealed: string;
+}
+
 /** The ledger's record of a stack. Individual resources are tracked in the tool's state. */
 export interface StackEntry extends StackInputs {
   /** The state's lineage and serial, as last reported by an apply. */
   readonly state?: StateVersion;
   /** SHA-256 of the last applied saved plan, so that a resumed run does not apply it twice. */
   readonly applied?: string;
+  /** Set by a successful apply, and removed before the next one starts. */
+  readonly baseline?: StackBaseline;
   /** An apply has started and its outcome is not recorded yet. */
   readonly begun?: true;
   /** The inputs before that apply. Restored if it turns out to have written nothing. */

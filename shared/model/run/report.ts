@@ -204,3 +204,9 @@ export interface RunReport {
   /** How many resources the scope manages after the run. */
   readonly managed: number;
 }
+
+/** The note on a stack that `when_changed` skipped. */
+export const skippedStackNote = 'not planned';
+
+/** A skipped stack is `unchanged`, but nothing has read its live state. */
+export const isSkippedStack = ({ notes }: Pick<LineReport, 'notes'>): boolean => notes?.[skippedStackNote] !== undefined;

@@ -65,8 +65,12 @@ export interface StackLinks {
   readonly usedOutputs: readonly string[];
 }
 
+/** For `when_changed`: the digest of a stack's files and whether they ask git for the commit, or why they cannot be compared. */
+export type WatchedFiles = { readonly digest: string; readonly readsCommit?: true } | { readonly reason: string };
+
 /** Tool settings for a stack line, from policy at prepare time. */
 export interface StackSpec {
+  readonly watched?: WatchedFiles;
   /** Environment → id of the backend that its `TF_CLI_ARGS_init` selects. Absent if no environment selects one. */
   readonly backends?: Readonly<Record<string, string>>;
   /** Plain-text environment variables. */

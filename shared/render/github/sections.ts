@@ -3,6 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Side } from '../../model/op/value.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { isSkippedStack } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
 import {
@@ -153,6 +154,7 @@ function detailsCell(line: LineReport): string {
   if (line.waitingFor !== undefined) return `waiting for ${prose(line.waitingFor)}${taken}`;
   if (line.waitingOn !== undefined) return `waiting for line ${code(line.waitingOn)}${taken}`;
   if (line.problem) return line.problem.code;
+  if (isSkippedStack(line)) return 'not planned: same files and inputs';
   if (line.notes?.['accepted'] !== undefined) return message(line.notes['accepted']);
   if (line.earlier && changes.length === 0) return line.earlier.map((label) => code(label)).join(', ');
   if (line.notes?.['ignored'] !== undefined && changes.length === 0) return message(`ignored: ${line.notes['ignored']}`);

@@ -1,4 +1,5 @@
 import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { isSkippedStack } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -17,6 +18,8 @@ export interface StackRowResult {
 export function stackResultPatch(before: RowContent, run: Run, report: RunReport, source: Source, end: StackRowResult | undefined): RowPatch {
   if (report.status === 'complete' && invalidatesRow(report)) return { ...resetRow, seen: source };
   if (!end || !appliesPlan(report.kind)) return {};
+  // What a scan found stays until the tool runs again.
+  if (isSkippedStack(end.line)) return { failed: undefined, lastFailed: undefined, seen: before.seen ?? source };
   const { status, problem } = end.line;
   const code = problem?.code ?? 'INTERNAL';
   switch (status) {

@@ -1,5 +1,6 @@
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { isSkippedStack } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
@@ -21,7 +22,7 @@ export async function clearAppliedDrift(
 ): Promise<void> {
   if (!run.watched || !appliesPlan(report.kind)) return;
   const scope = runScope(run);
-  const clean = new Set(report.lines.filter((line) => isDone(line) && hasReadLiveState(ports, run, line)).map(({ id }) => id));
+  const clean = new Set(report.lines.filter((line) => isDone(line) && !isSkippedStack(line) && hasReadLiveState(ports, run, line)).map(({ id }) => id));
   const known = [...(await readDriftStates(ports.table, scope)).values()].filter((one) => clean.has(one.line) && hasFindings(one));
   if (known.length === 0) return;
   const wrote = new Map(ledger.map((line) => [line.line, line.lastRun]));

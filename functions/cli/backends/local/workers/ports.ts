@@ -36,7 +36,7 @@ export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }
   const environment: Context['environment'] = { ...context.environment, SECRETS_SOURCE: undefined, ...cloud?.variables };
   const harmless = withoutCredentials(environment);
   const credentials = Object.fromEntries(Object.entries(environment).filter(([name]) => !Object.hasOwn(harmless, name)));
-  const tools = localToolRunner(folder, store.queues, context);
+  const tools = localToolRunner(folder, store, context);
   const machine = localStateMachine(store.queues, context.log);
   const codeHost = gitCodeHost(gitFolder);
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {

@@ -1,13 +1,18 @@
+import { execFile } from 'node:child_process';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { controlFormat } from '../../../../../events/control-message.ts';
 import { buildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
 import { siblingScript } from '../../../../../infra/local/program.ts';
-import { bucketVariable, purposeVariable, tokenVariable } from '../../../../../shared/iac/jobs/job-environment.ts';
-import type { Queues } from '../../../../../shared/ports/queue.ts';
+import { bucketVariable, cacheFolderVariable, purposeVariable, tokenVariable } from '../../../../../shared/iac/jobs/job-environment.ts';
+import { type Mailbox, mailboxKey } from '../../../../../shared/iac/jobs/mailbox.ts';
 import type { ToolJobDetails, ToolJobState, ToolRunner } from '../../../../../shared/ports/tool-runner.ts';
 import type { Context } from '../../../model/context.ts';
 import { databaseFile } from '../migration/migrate.ts';
+import type { LocalStore } from '../store.ts';
 
 const states: Readonly<Record<BuildStatus, ToolJobState>> = {
   IN_PROGRESS: 'running',
@@ -21,25 +26,29 @@ const states: Readonly<Record<BuildStatus, ToolJobState>> = {
 const minMinutes = 5;
 /** How long an interrupted tool gets to save its state. */
 const graceMs = 100_000;
+const helloPollMs = 15;
 
 /** Runs tool jobs as child processes, which end with this process. */
-export function localToolRunner(folder: string, queues: Pick<Queues, 'control'>, { environment, log }: Context): ToolRunner & { close(): Promise<void> } {
+export function localToolRunner(
+  folder: string,
+  store: Pick<LocalStore, 'queues' | 'objects'>,
+  { environment, log }: Context,
+): ToolRunner & { close(): Promise<void> } {
   const file = fileURLToPath(siblingScript(import.meta.url, 'tool-job.ts', 'tool-job.mjs'));
   const spawnJob = buildProgram({ programs: { 'tool-job': { file } }, s3: () => '', path: environment['PATH'] ?? '' });
   const builds = createBuilds(
     (entry, variables) => {
       const child = spawnJob(entry, variables);
-      const token = { name: tokenVariable, value: variables[tokenVariable] ?? '' };
-      child.ended
-        .then(() => queues.control({ format: controlFormat.toolEnded, look: 'tool-job', group: 'tool-job', variables: [token] }))
-        .catch((error: unknown) => log('cannot report the end of a tool job', error));
+      const mailbox: Mailbox = { purpose: variables[purposeVariable] === 'plan' ? 'plan' : 'apply', token: variables[tokenVariable] ?? '' };
+      wakeLine(store, mailbox, child.ended).catch((error: unknown) => log('cannot report the progress of a tool job', error));
       return child;
     },
     undefined,
     log,
   );
-  for (const name of ['plan', 'apply'])
-    builds.add({ name, entry: 'tool-job', variables: { [purposeVariable]: name, [bucketVariable]: databaseFile(folder) }, timeoutMinutes: minMinutes });
+  const storage = { [bucketVariable]: databaseFile(folder), [cacheFolderVariable]: join(folder, 'cache') };
+  const versions = new Map<string, Promise<string>>();
+  for (const name of ['plan', 'apply']) builds.add({ name, entry: 'tool-job', variables: { [purposeVariable]: name, ...storage }, timeoutMinutes: minMinutes });
 
   async function inspect(job: string): Promise<ToolJobDetails> {
     const build = builds.find(job);
@@ -56,9 +65,32 @@ export function localToolRunner(folder: string, queues: Pick<Queues, 'control'>,
       if (typeof build === 'string') throw new Error(`cannot start the tool job: ${build}`);
       return build.id;
     },
+    installedVersion(tool) {
+      const version = versions.get(tool) ?? printVersion(tool, environment['PATH']);
+      versions.set(tool, version);
+      return version;
+    },
     inspect,
     state: async (job) => (await inspect(job)).state,
     stop: async (job) => void builds.stopBuild(job),
     close: () => builds.stop(graceMs),
   };
+}
+
+/** Wakes the job's line when the job asks for its input and when it ends, so that neither waits for the line's next poll. */
+async function wakeLine({ queues, objects }: Pick<LocalStore, 'queues' | 'objects'>, mailbox: Mailbox, ended: Promise<unknown>): Promise<void> {
+  const variables = [{ name: tokenVariable, value: mailbox.token }];
+  const wake = (): Promise<void> => queues.control({ format: controlFormat.toolEnded, look: 'tool-job', group: 'tool-job', variables });
+  while ((await Promise.race([ended, setTimeout(helloPollMs, 'running')])) === 'running') {
+    if (!(await objects.get(mailboxKey(mailbox, 'hello')))) continue;
+    await wake();
+    await ended;
+  }
+  await wake();
+}
+
+/** The first line that the tool prints about its version. Empty if it is not installed. */
+function printVersion(tool: string, path: string | undefined): Promise<string> {
+  const options = { cwd: tmpdir(), env: { PATH: path, CHECKPOINT_DISABLE: '1', PULUMI_SKIP_UPDATE_CHECK: 'true' }, timeout: 10_000 };
+  return new Promise((resolve) => execFile(tool, [tool === 'pulumi' ? 'version' : '--version'], options, (_error, text) => resolve(text.split('\n')[0] ?? '')));
 }

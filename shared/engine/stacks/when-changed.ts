@@ -1,0 +1,111 @@
+/** `when_changed`: a successful apply records a baseline, and later runs skip the tool while their inputs match it. */
+import { defaultVersions } from '../../iac/values/version.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import type { StackOutput, Tool } from '../../model/iac/tool-work.ts';
+import type { StackBaseline } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import type { StackLine } from '../../model/op/kinds.ts';
+import { skippedStackNote } from '../../model/run/report.ts';
+import { isDashboardRun } from '../../model/run/run.ts';
+import { isScan } from '../../model/run/run-kind.ts';
+import type { JobOutcome } from '../../model/run/run-line.ts';
+import { decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
+import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { readClaim } from '../../store/lease/claim.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { InspectContext } from '../inspect/context.ts';
+import { entryOf } from '../inspect/ownership.ts';
+import { emptyResult } from '../values/job-outcomes.ts';
+import { type ResolvedStack, type StackContext, secretVariables } from './job.ts';
+import { missingOutputs, type StoredStackOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
+import { stackNames } from './result.ts';
+
+type Context = InspectContext & StackContext;
+
+/** The outputs share the ledger item with the stack's variables. */
+const maxOutputBytes = 64 * 1024;
+
+const outputsContext = ({ identity }: ResolvedStack): string => `outputs of stack ${identityHash(identity)}`;
+
+export const isWatched = ({ given: { watched } }: ResolvedStack): boolean => watched !== undefined && 'digest' in watched;
+
+/** The baseline to record after the job `record` has applied the whole stack. */
+export async function createBaseline(
+  job: Context,
+  resolved: ResolvedStack,
+  record: ToolRecord,
+  found: Readonly<Record<string, StackOutput>>,
+  { result }: StoredStackOutputs,
+): Promise<StackBaseline | undefined> {
+  if (!isWatched(resolved)) return undefined;
+  // An output can contain a secret that a later run does not know.
+  const outputs = JSON.stringify(
+    Object.fromEntries(Object.entries(result.outputs).map(([name, shown]) => [name, { ...found[name], sensitive: shown === null }])),
+  );
+  if (Buffer.byteLength(outputs) > maxOutputBytes) return undefined;
+  return { inputs: await fingerprintInputs(job, resolved, record), sealed: encrypt(job.ports.keys.sealing, outputs, outputsContext(resolved)) };
+}
+
+/** The line's result with the recorded outputs, or undefined if the tool has to run. */
+export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Promise<JobOutcome | undefined> {
+  const { ports, run, scope, line, op, ledger } = job;
+  const applied = entryOf(ledger, resolved.identity)?.stack;
+  if (!isWatched(resolved) || needsLiveState(job) || !applied?.baseline || !ledger?.external) return undefined;
+  const { inputs, sealed } = applied.baseline;
+  const [current, claim] = await Promise.all([fingerprintInputs(job, resolved, ledger.external), readClaim(ports, resolved.identity)]);
+  if (compareFingerprints(inputs, current) !== 'same' || claim?.scope !== scope || claim.line !== line.spec.id) return undefined;
+  if (encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return undefined;
+  const stored = storeStackOutputs(ports, op, line.spec, JSON.parse(decrypt(ports.keys.sealing, sealed, outputsContext(resolved))));
+  if (missingOutputs(stored)) return undefined;
+  // An earlier round of this run may have applied it.
+  const notes = ledger.external.run === run.id ? {} : { notes: { [skippedStackNote]: `no change to its files or inputs since ${applied.commit.slice(0, 7)}` } };
+  return {
+    result: {
+      ...emptyResult,
+      status: 'unchanged',
+      ...stored.result,
+      ...notes,
+      names: stackNames(resolved, false, true),
+      stack: { key: resolved.identity.key },
+    },
+    secret: stored.secret,
+  };
+}
+
+function needsLiveState({ run, line }: Context): boolean {
+  const { reconcile = false } = run.options;
+  return isScan(run.kind) || isDashboardRun(run) || (typeof reconcile === 'boolean' ? reconcile : reconcile.includes(line.spec.id));
+}
+
+/** @param lastJob the line's latest job that could write. Its record is saved before it starts, so any later apply or destroy voids the baseline. */
+async function fingerprintInputs(job: Context, { stack, given }: ResolvedStack, lastJob: ToolRecord): Promise<Fingerprint> {
+  const { watched, env, planRole, applyRole } = given;
+  const [upstream, versions] = await Promise.all([upstreamWrites(job), toolVersions(job, stack)]);
+  const inputs = {
+    watched,
+    commit: watched && 'readsCommit' in watched ? job.run.commit : null,
+    stack,
+    environment: { ...env, ...secretVariables(job, given) },
+    roles: [planRole ?? null, applyRole ?? null],
+    outputs: wantedOutputs(job.op, job.line.spec).outputs?.named ?? [],
+    upstream,
+    versions,
+    lastJob: lastJob.token,
+  };
+  return fingerprint(job.ports.keys.fingerprint, canonicalJson(inputs));
+}
+
+/** Taken from the ledger, because an upstream stack may have changed in a run that never reached this one. */
+async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]> {
+  const lines = await Promise.all((line.spec.links?.upstream ?? []).map((id) => readLedgerLine(ports.table, scope, id)));
+  const entries = lines.flatMap((one) => one?.entries ?? []);
+  return entries.map(({ key, updatedBy, stack }) => JSON.stringify([key, updatedBy, stack?.state?.lineage, stack?.state?.serial])).sort();
+}
+
+/** The versions of the tools that the line does not pin. Version files are among the watched files. */
+function toolVersions({ ports }: Context, { tool, version }: StackLine): Promise<string[]> {
+  const engines: Tool[] = tool === 'terragrunt' ? ['terraform', 'tofu'] : [];
+  const unpinned = version === undefined ? [tool, ...engines] : engines;
+  return Promise.all(unpinned.map(async (one) => (await ports.tools?.installedVersion?.(one)) ?? defaultVersions[one]));
+}

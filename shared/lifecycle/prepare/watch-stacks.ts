@@ -1,0 +1,33 @@
+import { LockkeeperError } from '../../errors/error.ts';
+import { openCheckout } from '../../iac/checkout/checkout.ts';
+import { TarError } from '../../iac/checkout/tar-file.ts';
+import { type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
+import { watchFiles } from '../../iac/checkout/watched-files.ts';
+import { resolveParams } from '../../plan/resolve.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+
+/** Secrets and outputs are not known yet. Inside a path they match any name. */
+const wildcards: Parameters<typeof resolveParams>[1] = { secret: () => '*', output: () => ({ value: '*', sensitive: false }) };
+
+/** Adds the digest of its files to each stack with `when_changed`. The archive is opened once, and only if there is such a stack. */
+export function withWatchedFiles({ registry }: Pick<Ports, 'registry'>, lines: readonly PhaseLine[], archive: Uint8Array): PhaseLine[] {
+  let tree: SourceTree | undefined;
+  return lines.map((line) => {
+    const { spec } = line;
+    const setting = spec.params['when_changed'];
+    const op = registry.find(spec.adapter, spec.op)?.stack;
+    if (!op || !spec.stack || (setting !== true && !Array.isArray(setting))) return line;
+    try {
+      tree ??= sourceTree(openCheckout(archive));
+      const { tool, root, variables, backend } = op.of(resolveParams(spec.params, wildcards));
+      const stack = { tool, root, variables, backendConfig: backend?.config ?? [], environment: spec.stack.env };
+      const watched = watchFiles(tree, stack, setting === true ? [] : setting.map(String));
+      return { ...line, spec: { ...spec, stack: { ...spec.stack, watched } } };
+    } catch (error) {
+      // The line is not skipped, so its job reports the invalid archive or parameter.
+      if (error instanceof TarError || error instanceof LockkeeperError) return line;
+      throw error;
+    }
+  });
+}
