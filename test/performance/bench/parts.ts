@@ -1,3 +1,4 @@
+import { stackOverhead, whenChanged } from './cli/stacks.ts';
 import { againstTerraform, type CliOptions, scale, startUp } from './cli/wall-time.ts';
 import { costPerLine } from './cost/cost.ts';
 import { storyRequests } from './demo.ts';
@@ -25,6 +26,8 @@ export const parts: Readonly<Record<string, Part>> = {
   terraform: { gates: false, measure: againstTerraform },
   'start-up': { gates: false, measure: startUp },
   scale: { gates: false, measure: scale },
+  stacks: { gates: false, measure: stackOverhead },
+  'when-changed': { gates: false, measure: whenChanged },
   'plan-file': { gates: false, measure: planFile },
   redaction: { gates: false, measure: redaction },
   webhook: { gates: true, measure: () => withBundles(async ({ folder, made }) => [...(await callsBeforeAnswer(folder)), ...bundleSizes(made)]) },
