@@ -2,10 +2,10 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { handledEvents } from '../../../functions/github-webhook/parse-event.ts';
-import { defaultVersions } from '../../../functions/tool-job/install/releases.ts';
 import { awsTiming } from '../../../infra/constructs/timing.ts';
 import { stackRoles } from '../../../infra/constructs/tool-projects.ts';
 import { synthesizeTemplate } from '../../../infra/template.ts';
+import { defaultVersions } from '../../../shared/iac/values/version.ts';
 import { type Access, appEvents, appPermissions, covers } from '../../../shared/platform/github/app-permissions.ts';
 import { ofType } from '../../support/template/reading.ts';
 
