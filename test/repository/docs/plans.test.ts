@@ -39,11 +39,20 @@ describe('example plans', () => {
     }),
   );
 
+  const databasePages = /\/(supabase|planetscale)\.md$/;
+  it.each(plans.filter(({ page }) => databasePages.test(page)))('$page', ({ page, body }) =>
+    playPlan(page, body, {
+      secrets: { SUPABASE_ACCESS_TOKEN: 'supabase-token', PLANETSCALE_SERVICE_TOKEN_ID: 'planetscale-id', PLANETSCALE_SERVICE_TOKEN: 'planetscale-token' },
+      steps: [{ open: 'feat', expect: { status: 'complete', lines: { db: 'applied' } } }, usual.at(-1)],
+    }),
+  );
+
   it('are all run by a test', () => {
     const played = plans.filter(
       ({ page, body }) =>
         body.includes('clerk') ||
         singleProviderPages.test(page) ||
+        databasePages.test(page) ||
         page === 'docs/guides/http.md' || // in test/contract/http
         ['README.md', 'docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
