@@ -2,6 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type LogLevel, type Metafile, type Plugin } from 'esbuild';
 import { bundleOptions as options } from './bundle-options.ts';
+import { bundleUi } from './bundle-ui.ts';
 
 /** Folders under `functions/` that are deployed as Lambda functions. */
 export const entries = ['github-webhook', 'slack-interaction', 'cli-api', 'schedule', 'run-controller', 'line-worker', 'dead-letter'] as const;
@@ -91,6 +92,7 @@ export async function bundleCli(root: string, outdir: string, logLevel: LogLevel
     entryPoints,
     outdir,
   });
+  await bundleUi(join(outdir, 'cli', 'ui'));
   const scripts = Object.entries(result.metafile.outputs).filter(([path]) => path.endsWith('.mjs'));
   return [{ name: 'functions/cli', bytes: scripts.reduce((sum, [, { bytes }]) => sum + bytes, 0) }];
 }

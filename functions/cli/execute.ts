@@ -23,10 +23,12 @@ export async function execute<Name extends CommandName>(name: Name, input: Input
 
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */
 function selectBackend(command: string, target: Target, context: Context): Backend {
-  const load = async (): Promise<Backend> =>
+  const create = async (): Promise<Backend> =>
     target.stack === undefined
       ? (await import('./backends/local/backend.ts')).createLocalBackend({ ...target, command }, context)
       : (await import('./backends/remote/backend.ts')).createRemoteBackend(target.stack, context);
+  let backend: Promise<Backend> | undefined;
+  const load = (): Promise<Backend> => (backend ??= create());
   return {
     read: async (use) => (await load()).read(use),
     readScope: async (selector, use) => (await load()).readScope(selector, use),

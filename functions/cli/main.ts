@@ -71,6 +71,7 @@ async function run(argv: readonly string[], console: Console, context: Context):
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   const result = await execute(name, invocation, { ...context, cwd });
   printResult(console, invocation, result);
+  await result.stopped;
   return result.exit;
 }
 

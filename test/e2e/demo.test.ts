@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { latestChecks } from '../../infra/simulator/github/checks.ts';
 import type { SimState } from '../../infra/simulator/state/world.ts';
 import type { LoggedRequest } from '../../infra/simulator/wire/log.ts';
+import { uiClient } from '../support/ui/client.ts';
 import { prices } from './demo/prices.ts';
 import type { ChapterResult } from './demo/result.ts';
 import {
@@ -291,6 +292,11 @@ describe('--keep', () => {
     const command = demo.document.kept.tries.find((one) => what.test(one.what))?.command ?? 'false';
     return (await run('sh', ['-c', command], { env: { ...process.env, PATH } })).stdout;
   };
+
+  it('prints the address of a console that shows the playground', async () => {
+    const { scopes } = await uiClient(demo.document.kept.console).get('overview');
+    expect(scopes.map(({ scope }) => scope)).toContain(`pr-${demo.document.kept.pullRequest}`);
+  });
 
   it('prints example commands that work', async () => {
     expect(JSON.parse(await paste(/redeliver/))).toMatchObject({ status: 202 });

@@ -41,7 +41,8 @@ async function main(options: DemoOptions): Promise<number> {
 
 /** Prints the summary and, with `--keep`, waits for Ctrl-C. */
 async function finish(result: DemoResult, { json, keep }: DemoOptions, context: DemoContext, printer: Narrator, stopped: Promise<void>): Promise<number> {
-  const kept = keep && result.ok ? await playground(context) : undefined;
+  const ui = keep && result.ok ? await (await import('./demo/console.ts')).openConsole(context) : undefined;
+  const kept = ui && (await playground(context, ui.url));
   if (json) context.log.print(`${JSON.stringify(kept ? { ...result, kept } : result, undefined, 2)}\n`);
   else printer.end(result);
   if (!result.ok) {
@@ -49,6 +50,7 @@ async function finish(result: DemoResult, { json, keep }: DemoOptions, context: 
     return 1;
   }
   if (kept) await keepOpen(kept, json ? undefined : printer.print, stopped);
+  await ui?.close();
   return 0;
 }
 

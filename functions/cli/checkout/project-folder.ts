@@ -5,6 +5,8 @@ import type { Invocation } from '../model/input.ts';
 
 const defaults = { plan: 'release.plan.yaml', stateDir: '.lockkeeper' } as const;
 
+type FileField = 'output' | 'ingest' | 'beside' | 'driftFile';
+
 /** The project folder, and the invocation with its paths adjusted to that folder. */
 export interface ProjectInvocation<I> {
   readonly cwd: string;
@@ -15,7 +17,7 @@ export interface ProjectInvocation<I> {
  * Searches upward for the project folder: the nearest with a plan file, else the nearest with state, else the repository root. Explicit paths
  * stay relative to `startFolder`. Outside a repository, and for `init` without a plan file, `startFolder` is the project folder.
  */
-export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'stateDir' | 'command' | 'output' | 'ingest' | 'beside'>>(
+export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'stateDir' | 'command' | FileField>>(
   startFolder: string,
   invocation: I,
 ): ProjectInvocation<I> {
@@ -32,13 +34,14 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'stateD
 }
 
 /** Makes file arguments absolute, except `-` for stdin. */
-function resolveFiles(named: Pick<Invocation, 'output' | 'ingest' | 'beside'>, startFolder: string): Pick<Invocation, 'output' | 'ingest' | 'beside'> {
-  const { output, ingest, beside } = named;
+function resolveFiles(named: Pick<Invocation, FileField>, startFolder: string): Pick<Invocation, FileField> {
+  const { output, ingest, beside, driftFile } = named;
   const from = (path: string): string => (path === '-' ? path : resolve(startFolder, path));
   return {
     ...(output === undefined ? {} : { output: resolve(startFolder, output) }),
     ...(ingest === undefined ? {} : { ingest: from(ingest) }),
     ...(beside === undefined ? {} : { beside: from(beside) }),
+    ...(driftFile === undefined ? {} : { driftFile: from(driftFile) }),
   };
 }
 

@@ -23,6 +23,8 @@ export interface CommandResult {
   readonly pieces?: (screen: Screen) => Iterable<string>;
   /** Messages for stderr, for commands whose stdout must stay machine-readable. */
   readonly diagnostics?: (screen: Screen) => { readonly error: Problem | undefined; readonly notes: readonly string[] };
+  /** Set by a command that keeps serving after its result is printed. */
+  readonly stopped?: Promise<void>;
 }
 
 /** Marks a result as successful, for commands such as `cancel` whose purpose is to stop a run. */

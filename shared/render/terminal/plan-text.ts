@@ -56,24 +56,28 @@ const changesOf = ({ shown }: Pick<PlanWithRequests, 'shown'>, line: string): re
   shown?.lines.find(({ id }) => id === line)?.changes ?? [];
 
 /** Sorts lines as approvers saw them, which can differ from the document's order. */
-function inPlanOrder({ document: { lines }, shown }: PlanWithRequests): readonly PlannedLine[] {
+export function inPlanOrder({ document: { lines }, shown }: PlanWithRequests): readonly PlannedLine[] {
   const order = new Map((shown?.lines ?? []).map(({ id }, at) => [id, at]));
   const last = order.size;
   return lines.toSorted((one, other) => (order.get(one.id) ?? last) - (order.get(other.id) ?? last));
 }
 
-function lineTexts(
-  { id, adapter, op, effects, accepted = [], drift = [], ignored = [], redeploys, warnings = [] }: PlannedLine,
-  plan: PlanWithRequests,
-  paint: Painter,
-  diffFollows: boolean,
-): string[] {
+function lineTexts(planned: PlannedLine, plan: PlanWithRequests, paint: Painter, diffFollows: boolean): string[] {
+  const { id, adapter, op, effects } = planned;
   const changes = changesOf(plan, id).map((change) => (diffFollows && isToolLine({ adapter }) ? { ...change, fields: [] } : change));
   const label = resourceLabelsOf(plan.shown).label;
   const notes = plan.shown?.lines.find((line) => line.id === id)?.notes ?? {};
   return [
     `${plain(id)}  ${plain(adapter)}.${plain(op)}${effects.length === 0 ? '  no changes' : ''}`,
     ...effects.flatMap((effect) => effectTexts(effect, changes, paint, isToolLine({ adapter }))),
+    ...lineNotes(planned, label, notes),
+  ];
+}
+
+/** What a plan says about a line besides its effects. */
+export function lineNotes(planned: PlannedLine, label: (key: string) => string, notes: Readonly<Record<string, string>>): string[] {
+  const { accepted = [], drift = [], ignored = [], redeploys, warnings = [] } = planned;
+  return [
     ...accepted.map((one) => `  = ${plain(label(resourceOf(one)))}: drift accepted until ${formatUtc(one.until)}${listed(one.paths)}`),
     ...drift.map(({ kind, resource, replaced }) => {
       const what = `${driftLabels[kind]}${replaced ? ' (replaced)' : ''}`;
@@ -85,9 +89,11 @@ function lineTexts(
   ];
 }
 
+export const effectStyle = ({ order, action }: Effect): (typeof actionStyles)[Action] =>
+  order?.[0] === 'create' ? { ...actionStyles.replace, symbol: '+/-', word: 'create, then delete' } : actionStyles[action];
+
 function effectTexts(effect: Effect, changes: readonly ShownChange[], paint: Painter, ofStack: boolean): string[] {
-  const { symbol, tone, word } =
-    effect.order?.[0] === 'create' ? { ...actionStyles.replace, symbol: '+/-', word: 'create, then delete' } : actionStyles[effect.action];
+  const { symbol, tone, word } = effectStyle(effect);
   const change = changes.find(({ key }) => key === resourceOf(effect));
   const waits = effect.waitsFor.length === 0 ? '' : `, waiting for ${effect.waitsFor.map((reference) => plain(reference)).join(', ')}`;
   return [

@@ -3,7 +3,7 @@ import type { ShownChange } from '../../model/op/resource.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 
 /** In display order, most destructive first. */
-const changeTypes = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
+export const changeTypes = ['delete', 'replace', 'forget', 'adopt', 'import', 'update', 'move', 'create', 'run', 'todo'] as const;
 export type ChangeType = (typeof changeTypes)[number];
 
 export interface PlannedChange {
@@ -40,7 +40,7 @@ export function lineChanges(line: LineReport): PlannedChange[] {
     }));
 }
 
-function changeTypeOf({ kind, replaces, adopts, as }: ShownChange): ChangeType {
+export function changeTypeOf({ kind, replaces, adopts, as }: ShownChange): ChangeType {
   if (kind === 'delete') return 'delete';
   if (replaces) return 'replace';
   if (adopts) return 'adopt';

@@ -26,10 +26,10 @@ function displaySide(side: Side): SideDisplay {
 }
 
 /** Formats a value as plain text. Literals are quoted, so they cannot imitate a placeholder. */
-export function sideText(side: Side, other?: Side): string {
+export function sideText(side: Side, other?: Side, longest = 200): string {
   const display = displaySide(side);
   if ('mark' in display) return plain(display.mark);
-  const { quoted, note } = showLiteral(display.literal, 200);
+  const { quoted, note } = showLiteral(display.literal, longest);
   return quoted + note + typeNote(side, other);
 }
 

@@ -5,6 +5,8 @@ import type { Head } from '../ledger/head.ts';
 /** The audit record of a run, with a snapshot of the ledger. Recovery rebuilds the ledger from the newest receipt. */
 export interface Receipt extends RunReport {
   readonly fence: number;
+  /** GitHub login of the user who started the run. Absent for local and scheduled runs, and in older receipts. */
+  readonly triggeredBy?: string;
   readonly ledger: readonly LedgerLine[];
   readonly history: Head['history'];
   /** Set if the scope was destroyed and has not been applied since. Recovery restores it. */

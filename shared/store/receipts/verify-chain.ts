@@ -1,5 +1,6 @@
 import { problemOf } from '../../errors/error.ts';
 import type { Objects } from '../../ports/objects.ts';
+import { inBatches } from '../../table/in-batches.ts';
 import { digestOf, latestKey, parseReceipt, tryParseReceipt } from './chain.ts';
 import type { LatestReceipt } from './receipt.ts';
 
@@ -15,14 +16,18 @@ export interface Chain {
  * @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION if the newest version cannot be parsed.
  */
 export async function verifyChain(objects: Objects, path: string): Promise<Chain | undefined> {
-  const key = latestKey(path);
-  const versions = await objects.versions(key);
-  const bodies = await Promise.all(versions.map(({ version }) => objects.get(key, version)));
+  const bodies = await readChain(objects, path);
   const [newest] = bodies;
-  if (!newest) return undefined;
-  const latest = parseReceipt(newest.body);
-  const broken = findChainFault(bodies.map((object) => object?.body));
+  if (newest === undefined) return undefined;
+  const latest = parseReceipt(newest);
+  const broken = findChainFault(bodies);
   return { latest, links: bodies.length, ...(broken === undefined ? {} : { broken }) };
+}
+
+/** The body of every version of `latest.json`, newest first. */
+export async function readChain(objects: Objects, path: string): Promise<(string | undefined)[]> {
+  const key = latestKey(path);
+  return inBatches(await objects.versions(key), async ({ version }) => (await objects.get(key, version))?.body);
 }
 
 /**

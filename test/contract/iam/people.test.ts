@@ -10,8 +10,10 @@ import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
+import type { View } from '../../../functions/cli/commands/view.ts';
 import { pollRun } from '../../../functions/cli/runs/poll-run.ts';
 import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
+import { createRoutes } from '../../../functions/cli/ui/routes.ts';
 import { account, arn, region } from '../../../infra/local/template/endpoints.ts';
 import { demo } from '../../../infra/simulator/seed.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
@@ -117,6 +119,12 @@ async function stackFor(caller: (typeof people)[number]): Promise<Installation> 
 
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: new AbortController().signal };
 
+/** Runs queries of the web console. */
+async function browse(view: View, names: readonly string[], params: Record<string, string>): Promise<void> {
+  const routes = createRoutes({ read: (use) => use(view), decide: () => expect.fail('a query decides nothing'), flags: view.flags });
+  for (const name of names) expect(await routes.get(`GET /api/${name}`)?.(new URLSearchParams(params), Buffer.alloc(0))).toBeDefined();
+}
+
 async function looks(): Promise<void> {
   const { pull, run } = await openAndRun(harness, 'looked-at', chain('looked-at'));
   const { store } = await stackFor('reader');
@@ -131,6 +139,7 @@ async function looks(): Promise<void> {
   await latestReceipt(store, place, flags);
   await latestReceipt(store, { ...place, ...at('nothing-here') }, flags).catch(() => undefined);
   for (const look of [runs, log, receiptOfRun]) await look(view);
+  await browse(view, ['overview', 'run', 'scopes', 'receipts'], { ...address, run: run.id });
   showMissing = () => showPlan({ ...view, digest: 'f'.repeat(64) }).catch((error: unknown) => error);
   await showMissing();
 }
@@ -144,6 +153,15 @@ async function asks(): Promise<void> {
   const command = await sendCommand(stack, { ...asked, intent: 'plan' });
   const id = await waitForRunId(store, command, patience);
   await loadRunReport(store, await pollRun(remoteSession(stack), id, patience));
+  const main = harness.sim.control.edit('github.push', { branch: 'main', files: { 'release.plan.yaml': planOf('') } });
+  const scanId = await waitForRunId(
+    store,
+    await sendCommand(stack, { ...asked, branch: 'main', commit: main.sha, environment: 'production', intent: 'drift' }),
+    patience,
+  );
+  const { repository } = await pollRun(remoteSession(stack), scanId, patience);
+  const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName };
+  await browse({ store: (await stackFor('reader')).store, repository, flags }, ['scans', 'drift'], { run: scanId });
 }
 
 async function decides(): Promise<void> {
@@ -164,6 +182,7 @@ async function decides(): Promise<void> {
     flags: { sim: false, local: false, stateDir: '.lockkeeper', stack: stackName },
   };
   for (const look of [showPlan, diffPlans]) await look(seen);
+  await browse(seen, ['overview', 'approval'], { digest: question.digest });
   await decideThroughApi(stack)(store, run, question, { verdict: 'approve', person: { name: 'alex', through: 'aws' } });
   await stack.api.decide({ action: 'wake', run: run.id, q: question.q, digest: question.digest });
   decidedRun = await sendWithdrawal(stack, run.repository.id, question.digest, 'robin');

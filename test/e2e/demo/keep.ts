@@ -7,6 +7,7 @@ import { checkoutPlan } from './plans.ts';
 
 /** The endpoints and example commands that `--keep` prints. */
 export interface Kept {
+  readonly console: string;
   readonly webhook: string;
   readonly fakes: Readonly<Record<string, string>>;
   readonly control: string;
@@ -21,7 +22,7 @@ export interface Kept {
 const branch = 'playground';
 
 /** Opens a pull request for the user to experiment with. */
-export async function playground(context: DemoContext): Promise<Kept> {
+export async function playground(context: DemoContext, consoleUrl: string): Promise<Kept> {
   const { stack, sim, webhookUrl, webhookSecret } = context.harness;
   const { pull } = await push(context, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
   await runOf(context, pull.sha);
@@ -31,6 +32,7 @@ export async function playground(context: DemoContext): Promise<Kept> {
   writeFileSync(file, body);
   const names = stack.functionEnvironment('run-controller');
   return {
+    console: consoleUrl,
     webhook: webhookUrl,
     fakes: sim.urls,
     control: sim.controlUrl,
@@ -68,11 +70,12 @@ export async function keepOpen(kept: Kept, print: ((text: string) => void) | und
   clearInterval(alive);
 }
 
-function keptText({ webhook, fakes, control, functionsLog, pullRequest, tries }: Kept): string[] {
+function keptText({ console, webhook, fakes, control, functionsLog, pullRequest, tries }: Kept): string[] {
   return [
     '',
     `The emulator is still running. Use pull request #${pullRequest} (branch ${branch}) to experiment.`,
     '',
+    `  console  ${console}`,
     `  webhook  ${webhook}`,
     ...Object.entries(fakes).map(([name, url]) => `  ${name.padEnd(8)} ${url}`),
     `  control  ${control}   (lists its commands)`,

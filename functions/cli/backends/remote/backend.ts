@@ -32,9 +32,12 @@ export function createRemoteBackend(name: string, context: Context): Backend {
   const polling = { progress: reporter.progress, signal, everyMs: pollIntervalMs };
   const call = <T>(work: () => Promise<T>): Promise<T> => withAwsErrors(work).finally(() => reporter.progress.clear());
 
+  // The console reads every few seconds, and CloudFormation's rate limit is shared with the account's deployments.
+  let opened: Installation | undefined;
+
   async function connect(remote: Remote): Promise<Connection> {
-    const installation = await openInstallation(name, environment);
-    return { installation, remote, store: installation.store, repository: await findRepository(installation.store, remote) };
+    opened ??= await openInstallation(name, environment);
+    return { installation: opened, remote, store: opened.store, repository: await findRepository(opened.store, remote) };
   }
 
   async function start(request: CommandRequest, options: PollOptions) {

@@ -1,0 +1,130 @@
+import { verdictPastTense } from '../../../../shared/approvals/submit-decision.ts';
+import { problemOf } from '../../../../shared/errors/error.ts';
+import type { Decision } from '../../../../shared/model/approval/decision.ts';
+import { resourceOf } from '../../../../shared/model/approval/differences.ts';
+import { actionsOf, type Effect, isWrite } from '../../../../shared/model/approval/effect.ts';
+import type { ShownChange } from '../../../../shared/model/op/resource.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { effectStyle, inPlanOrder, lineNotes, pathText } from '../../../../shared/render/terminal/plan-text.ts';
+import { approvalsText, approversText, freezeConsequenceText, resourceLabelsOf, stopText } from '../../../../shared/render/text/approval-text.ts';
+import { formatUtc } from '../../../../shared/render/text/labels.ts';
+import { type ChangeType, changeTypes } from '../../../../shared/render/text/planned-changes.ts';
+import { isToolLine } from '../../../../shared/render/text/values-hint.ts';
+import { readDecisions } from '../../../../shared/store/approvals/decision.ts';
+import { findPlan, type PlanWithRequests } from '../../../../shared/store/approvals/find-plan.ts';
+import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { diffPlans, showPlan } from '../../commands/plans.ts';
+import type { View } from '../../commands/view.ts';
+import { runKindOf } from '../../output/approval-list.ts';
+import { withFlags } from '../../output/next-command.ts';
+import { loadRunReport } from '../../runs/run-report.ts';
+import type { ApprovalView, ChangeView, FieldView, Pair } from '../views.ts';
+import { changeTone, fieldView, pairsOf, placeOf, plainScreen, runBadge } from './display.ts';
+
+/** @throws LockkeeperError as {@link findPlan} does. */
+export async function approvalView(view: View, wanted: string): Promise<ApprovalView> {
+  const { store, repository, flags } = view;
+  const plan = await findPlan(store, repository.id, wanted);
+  const { digest, document, questions } = plan;
+  const request = questions.findLast(({ state }) => state === 'open') ?? questions.at(-1);
+  const run = request && (await readRun(store.table, request.run));
+  const decisions = request ? await readDecisions(store.table, request) : [];
+  const replacedBy = run?.question?.digest === digest ? undefined : run?.question?.digest;
+  const isOpen = request?.state === 'open' && run?.phase === 'awaiting' && replacedBy === undefined;
+  const report = isOpen ? await loadRunReport(store, run) : plan.shown;
+  const question = isOpen ? report?.question : undefined;
+  const changes = changesOf(plan);
+  return {
+    ...placeOf({ ...document, plan: document.plan.name }),
+    digest,
+    kind: run ? runKindOf(run) : (document.kind ?? 'apply'),
+    commit: document.commit,
+    run: run?.id,
+    badge: run && !replacedBy ? runBadge(run) : { text: replacedBy ? 'out of date' : 'closed', tone: 'neutral' },
+    expiresAt: isOpen ? new Date(request.expiresAt).toISOString() : undefined,
+    replacedBy,
+    previous: report && (await previousPlan(view, digest, report)),
+    details: [
+      ...pairsOf({
+        'Started by': run?.triggeredBy,
+        Approvers: question && (flags.stack === undefined ? 'You, as the local user' : approversText(question)),
+        Approvals: question && approvalsText(question),
+      }),
+      ...decisions.map(decisionPair),
+    ],
+    warnings: [
+      ...(isOpen && report?.frozen ? [`${freezeText(report.frozen)} ${withFlags(freezeConsequenceText(report), flags)}`] : []),
+      ...(report?.warnings.map(({ message }) => message) ?? document.warnings ?? []),
+    ],
+    notes: notesOf(plan),
+    changes,
+    destructive: changes.filter(({ badge }) => badge.tone === 'bad').length,
+    unchanged: document.lines.flatMap(({ effects }) => effects).length - changes.length,
+    hasToolDiff: document.lines.some((line) => isToolLine(line) && line.effects.some(isWrite)),
+  };
+}
+
+/** The complete diff of each stack. It is a separate query because it needs a permission that not every reader has. */
+export async function toolDiffs(view: View, digest: string): Promise<Pair[]> {
+  const { document } = await showPlan({ ...view, digest, full: true });
+  return (document['diffs'] as { line: string; diff: string }[]).map(({ line, diff }) => ({ name: line, value: diff }));
+}
+
+/** Lists the effects that the digest covers. The report only supplies their labels and values. */
+function changesOf(plan: PlanWithRequests): ChangeView[] {
+  const reported = new Map(plan.shown?.lines.map((line) => [line.id, line]));
+  const changes = inPlanOrder(plan).flatMap((line) => {
+    const shown = new Map(reported.get(line.id)?.changes.map((change) => [change.key, change]));
+    return line.effects.filter(isWrite).map((effect) => {
+      const change = shown.get(resourceOf(effect));
+      // An import or move can also replace its resource.
+      const type = effect.action !== 'delete' && actionsOf(effect).includes('delete') ? 'replace' : (effect.action as ChangeType);
+      return {
+        rank: changeTypes.indexOf(type),
+        line: line.id,
+        label: change?.label ?? reported.get(line.id)?.manual?.title ?? resourceOf(effect),
+        badge: { text: effect.does?.join(', then ') ?? effectStyle(effect).word, tone: changeTone(type) },
+        fields: isToolLine(line) && change ? change.fields.map(fieldView) : fieldsOf(effect, change),
+      };
+    });
+  });
+  return changes.sort((a, b) => a.rank - b.rank).map(({ rank: _rank, ...change }) => change);
+}
+
+const fieldsOf = ({ paths }: Effect, change: ShownChange | undefined): FieldView[] =>
+  paths.map((effect) => {
+    const field = change?.fields.find(({ path }) => path === effect.path);
+    return field ? fieldView(field) : { path: effect.path, before: '(not shown)', after: `(${pathText(effect, undefined)})` };
+  });
+
+function notesOf({ document, shown }: PlanWithRequests): Pair[] {
+  const { label } = resourceLabelsOf(shown);
+  const reported = new Map(shown?.lines.map((line) => [line.id, line]));
+  return document.lines.flatMap((line) => {
+    const { notes = {}, manual } = reported.get(line.id) ?? {};
+    const texts = [...lineNotes(line, label, notes).map((text) => text.replace(/^[ =!]+/, '')), ...(manual ? [manual.instructions] : [])];
+    return texts.length === 0 ? [] : [{ name: line.id, value: texts.join('\n') }];
+  });
+}
+
+function decisionPair({ verdict, person, at, ignored, withdrawn }: Decision): Pair {
+  const remark = withdrawn ? ' (withdrawn)' : ignored ? ` (does not count: ${ignored})` : '';
+  return { name: person.name, value: `${verdictPastTense[verdict]} at ${formatUtc(at)}${remark}` };
+}
+
+async function previousPlan(view: View, digest: string, report: RunReport): Promise<ApprovalView['previous']> {
+  const stop = report.stops?.findLast(({ replanned }) => replanned === digest);
+  const earlier = stop?.approved ?? report.question?.earlier?.digest;
+  if (!earlier) return undefined;
+  // An unreadable earlier plan must not block a decision on this one.
+  const comparison = await diffPlans({ ...view, digest: earlier, other: digest }).then(
+    ({ text }) => text(plainScreen),
+    (error: unknown) => `The plans cannot be compared. ${problemOf(error).message}`,
+  );
+  return {
+    digest: earlier,
+    reason: stop ? stopText(stop, report.round, resourceLabelsOf(report)) : 'This plan replaces an earlier approval request.',
+    comparison,
+  };
+}

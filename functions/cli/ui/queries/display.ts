@@ -1,0 +1,60 @@
+/** Conversions that several pages share. */
+import { codes } from '../../../../shared/errors/codes.ts';
+import type { Problem } from '../../../../shared/errors/error.ts';
+import type { ShownField } from '../../../../shared/model/op/resource.ts';
+import { isIdle, phaseLabels } from '../../../../shared/model/phase/phase.ts';
+import type { RunStatus } from '../../../../shared/model/run/report.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import { runAddress } from '../../../../shared/model/run/run-scope.ts';
+import { scopeOwner } from '../../../../shared/plan/scope.ts';
+import { painter } from '../../../../shared/render/terminal/paint.ts';
+import { type ChangeType, isDestructive } from '../../../../shared/render/text/planned-changes.ts';
+import { sideText } from '../../../../shared/render/text/side.ts';
+import type { Screen } from '../../model/result.ts';
+import { runKindOf } from '../../output/approval-list.ts';
+import type { Badge, FieldView, Pair, Place, ProblemView, RunSummary, Tone } from '../views.ts';
+
+export const plainScreen: Screen = { paint: painter(false), colour: false, width: 100 };
+
+export const problemView = ({ code, message, hint }: Problem): ProblemView => ({ code, message, hint: hint ?? codes[code]?.hint });
+
+export function placeOf({ plan, environment, scope }: Omit<Place, 'title'>): Place {
+  const owner = scopeOwner(scope);
+  const title = typeof owner !== 'object' ? scope : 'branch' in owner ? owner.branch : `Pull request #${owner.pullRequest}`;
+  return { plan, environment, scope, title };
+}
+
+const statusTones: Partial<Record<RunStatus, Tone>> = { complete: 'good', partial: 'warn', awaiting: 'warn', failed: 'bad', 'fenced-out': 'bad' };
+
+export const statusBadge = (status: RunStatus): Badge => ({ text: status, tone: statusTones[status] ?? 'neutral' });
+
+export function runBadge(run: Run): Badge {
+  if (run.phase === 'done' && run.outcome) return statusBadge(run.outcome);
+  return { text: phaseLabels[run.phase], tone: isRunning(run) ? 'info' : 'warn' };
+}
+
+export const isRunning = (run: Run): boolean => !isIdle(run) && run.phase !== 'awaiting';
+
+export const runSummary = (run: Run): RunSummary => ({
+  ...placeOf(runAddress(run)),
+  run: run.id,
+  kind: runKindOf(run),
+  commit: run.commit,
+  startedAt: run.startedAt,
+  by: run.options.ticked?.by ?? run.triggeredBy,
+  badge: runBadge(run),
+});
+
+export const changeTone = (type: ChangeType): Tone => (isDestructive(type) ? 'bad' : type === 'create' ? 'good' : 'warn');
+
+/** Values are not shortened, because a page has room for them. */
+export const fieldView = ({ path, before, after, forcesReplacement }: ShownField): FieldView => ({
+  path,
+  before: sideText(before, after, Number.POSITIVE_INFINITY),
+  after: sideText(after, before, Number.POSITIVE_INFINITY),
+  ...(forcesReplacement && { forcesReplacement }),
+});
+
+/** Omits undefined values. Null stands for a sensitive output. */
+export const pairsOf = (values: Readonly<Record<string, string | number | boolean | null | undefined>>): Pair[] =>
+  Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [{ name, value: String(value ?? '(sensitive)') }]));

@@ -1,0 +1,64 @@
+import { readFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { parseDriftDocument } from '../../../../shared/drift/format/document.ts';
+import { foldDriftLines, type StreamDefect } from '../../../../shared/drift/format/fold-stream.ts';
+import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';
+import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
+import { decodeDriftLines } from '../../../../shared/drift/format/stream.ts';
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { quoted } from '../../../../shared/errors/quoted.ts';
+import { systemClock } from '../../../../shared/platform/clock.ts';
+import { capturedOutput } from '../../drift/captured-output.ts';
+import type { DriftView } from '../views.ts';
+import { blocksOf } from './drift.ts';
+
+interface Contents {
+  readonly records: readonly DriftRecord[];
+  readonly warnings: readonly string[];
+}
+
+const hint = 'Open a drift document or stream. Convert the output of another tool with the `drift ingest` command first.';
+
+/** @throws LockkeeperError USAGE, DRIFT_INPUT_INVALID */
+export async function readDriftFile(path: string | undefined): Promise<DriftView> {
+  if (path === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'The console was started without a drift file.', hint });
+  const bytes = await readFile(path).catch(({ code }: NodeJS.ErrnoException) => {
+    throw new LockkeeperError({ code: 'USAGE', message: `${quoted(path)} cannot be read: ${code}.`, hint });
+  });
+  return parseDriftFile(basename(path), bytes);
+}
+
+/** Parses a drift document or stream. @throws LockkeeperError DRIFT_INPUT_INVALID */
+export function parseDriftFile(title: string, bytes: Uint8Array): DriftView {
+  try {
+    const text = new TextDecoder().decode(capturedOutput(bytes));
+    const { records, warnings } = isStream(text) ? parseStream(text) : parseDocument(text);
+    return { title, at: records[0]?.observedAt, warnings, blocks: blocksOf(records) };
+  } catch (error) {
+    throw error instanceof LockkeeperError ? new LockkeeperError({ ...error.problem, hint }) : error;
+  }
+}
+
+function isStream(text: string): boolean {
+  try {
+    return 'type' in JSON.parse(text.trimStart().split('\n', 1).join());
+  } catch {
+    return false;
+  }
+}
+
+function parseDocument(text: string): Contents {
+  const { records, error }: Pick<ReadDocument, 'records' | 'error'> = parseDriftDocument(text);
+  return { records, warnings: error ? [`The read reported an error: ${error.message}`] : [] };
+}
+
+const defects: Readonly<Record<StreamDefect['what'], string>> = {
+  cut: 'the stream ends before its read has finished',
+  miscounted: 'the counts do not match the records',
+  'unknown-type': 'skipped a line of an unknown type',
+};
+
+function parseStream(text: string): Contents {
+  const { records, doubts } = foldDriftLines(decodeDriftLines(text), new Date(systemClock.now()).toISOString());
+  return { records, warnings: doubts.map(({ what, line }) => `Line ${line}: ${defects[what]}.`) };
+}

@@ -1,0 +1,43 @@
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { outcomeOf } from '../../../../shared/render/text/outcome.ts';
+import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
+import { digestOf, tryParseReceipt } from '../../../../shared/store/receipts/chain.ts';
+import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
+import { findChainFault, readChain } from '../../../../shared/store/receipts/verify-chain.ts';
+import { readRun } from '../../../../shared/store/runs/run-store.ts';
+import { inBatches } from '../../../../shared/table/in-batches.ts';
+import { scopePath } from '../../../../shared/table/keys.ts';
+import type { State } from '../../backends/backend.ts';
+import type { Place, ReceiptsView, ReceiptView } from '../views.ts';
+import { placeOf } from './display.ts';
+import { resourceHistories } from './resource-history.ts';
+
+/** Verifies a scope's chain, and lists what the same bytes record. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT */
+export async function receiptsView(state: State, place: Omit<Place, 'title'>): Promise<ReceiptsView> {
+  const bodies = await readChain(state.store.objects, scopePath({ ...place, repository: state.repository.id }));
+  if (bodies.length === 0) {
+    const message = `Nothing has been applied in ${place.environment}, scope ${place.scope}.`;
+    throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'Choose another scope.' });
+  }
+  const readable = bodies.toReversed().flatMap((body = '') => {
+    const receipt = tryParseReceipt(body);
+    return receipt ? [{ ...receipt, ...validateStoredReport(receipt, `The receipt of run ${receipt.run}`), hash: digestOf(body) }] : [];
+  });
+  return {
+    ...placeOf(place),
+    links: bodies.length,
+    broken: findChainFault(bodies),
+    receipts: await inBatches(readable, (receipt) => receiptView(state, receipt)),
+    resources: resourceHistories(readable),
+  };
+}
+
+async function receiptView({ store }: State, receipt: Receipt & { readonly hash: string }): Promise<ReceiptView> {
+  const { run, round, commit, finishedAt: at, hash, ticked, decisions = [], question } = receipt;
+  // Older receipts do not name the user. Their run does, until it expires.
+  const by = ticked?.by ?? receipt.triggeredBy ?? (await readRun(store.table, run))?.triggeredBy;
+  const approvers = decisions
+    .filter(({ verdict }) => verdict === 'approve')
+    .map(({ person, standing }) => (standing === 'verified' ? person : `${person} (${standing})`));
+  return { run, round, commit, at, hash, by, approvers, digest: question?.digest, summary: outcomeOf(receipt).title };
+}

@@ -1,0 +1,74 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Entry, isIntent } from '../../../../shared/model/ledger/entry.ts';
+import type { LineReport } from '../../../../shared/model/run/report.ts';
+import { changeTypeOf } from '../../../../shared/render/text/planned-changes.ts';
+import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
+import type { Badge, ChangeView, ResourceEvent, ResourceHistory } from '../views.ts';
+import { changeTone, fieldView } from './display.ts';
+
+type Change = readonly [id: string, change: ChangeView & Pick<ResourceEvent, 'earlierPlans'>];
+type Snapshot = ReadonlyMap<string, Entry & { readonly line: string }>;
+
+const resourceId = (line: string, key: string): string => `${line}/${key}`;
+
+/**
+ * Turns receipts, oldest first, into a history per resource, most recently changed first. A receipt lists the values that its last round
+ * wrote. Comparing ledger snapshots adds the rest: removals, transfers, and writes of failed lines or earlier rounds.
+ */
+export function resourceHistories(receipts: readonly Receipt[]): ResourceHistory[] {
+  const histories = new Map<string, ResourceHistory>();
+  let before: Snapshot = new Map();
+  for (const [index, receipt] of receipts.entries()) {
+    const after = snapshotOf(receipt);
+    const changes = new Map([...ledgerChanges(before, after, receipt), ...receipt.lines.flatMap((line) => reportedChanges(line, receipt))]);
+    for (const [id, { line, label, ...event }] of changes)
+      histories.set(id, { id, line, label, events: [{ ...event, receipt: index }, ...(histories.get(id)?.events ?? [])] });
+    before = after;
+  }
+  return [...histories.values()].sort((a, b) => (b.events[0]?.receipt ?? 0) - (a.events[0]?.receipt ?? 0));
+}
+
+const snapshotOf = ({ ledger }: Receipt): Snapshot =>
+  new Map(ledger.flatMap(({ line, entries }) => entries.filter((entry) => !isIntent(entry)).map((entry) => [resourceId(line, entry.key), { ...entry, line }])));
+
+function reportedChanges({ id: line, status, changes }: LineReport, { notUndone }: Receipt): Change[] {
+  if (!['applied', 'rolled_back', 'rollback_failed', 'destroyed'].includes(status)) return [];
+  return changes
+    .filter(({ kind }) => kind !== 'unchanged')
+    .map((change) => {
+      const type = changeTypeOf(change);
+      const isUndone =
+        status === 'rolled_back' && (type === 'create' || !notUndone.some((text) => text === change.label || text.startsWith(`${change.label} (`)));
+      const badge: Badge = isUndone ? { text: `${type}, rolled back`, tone: 'neutral' } : { text: type, tone: changeTone(type) };
+      return [resourceId(line, change.key), { line, label: change.label, badge, fields: change.fields.map(fieldView) }];
+    });
+}
+
+function ledgerChanges(before: Snapshot, after: Snapshot, receipt: Receipt): Change[] {
+  const lines = new Map(receipt.lines.map((line) => [line.id, line]));
+  const earlierPlans = receipt.stops?.map(({ approved }) => approved);
+  return [...new Map([...before, ...after])].flatMap(([id, entry]): Change[] => {
+    const { line, label } = entry;
+    const badge = after.has(id) ? writeBadge(before.get(id), entry, receipt) : removalBadge(entry, lines.get(line), receipt);
+    const isEarlier =
+      earlierPlans && after.has(id) && !lines.get(line)?.changes.some(({ key, kind }) => kind !== 'unchanged' && (entry.stack || key === entry.key));
+    return badge ? [[id, { line, label, badge, fields: [], ...(isEarlier && { earlierPlans }) }]] : [];
+  });
+}
+
+function writeBadge(before: Entry | undefined, after: Entry, { run, restores }: Receipt): Badge | undefined {
+  if (before && before.id === after.id) {
+    const content = ({ fingerprint, wrote, stack }: Entry): unknown[] => [fingerprint, wrote, stack?.state];
+    const isWritten = (restores || after.updatedBy === run || after.stack) && !isDeepStrictEqual(content(before), content(after));
+    return isWritten ? { text: restores ? 'restore' : 'update', tone: 'warn' } : undefined;
+  }
+  if (after.run !== run) return { text: 'take over', tone: 'info' };
+  const type = after.createdBy === 'adopted' ? 'adopt' : before ? 'replace' : 'create';
+  return { text: type, tone: changeTone(type) };
+}
+
+function removalBadge({ label }: Entry, line: LineReport | undefined, { supersededBy }: Receipt): Badge {
+  if (supersededBy) return { text: `transfer to ${supersededBy}`, tone: 'info' };
+  const isDeleted = [line?.notes?.['destroyed'], line?.notes?.['undone']].some((labels) => `, ${labels}, `.includes(`, ${label}, `));
+  return isDeleted ? { text: 'delete', tone: 'bad' } : { text: 'stop managing', tone: 'neutral' };
+}

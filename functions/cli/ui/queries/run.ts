@@ -1,0 +1,122 @@
+import { isPlanLine } from '../../../../shared/engine/redeploy/line-results.ts';
+import { hasEnded, isRollingBack } from '../../../../shared/model/phase/phase.ts';
+import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
+import type { Run } from '../../../../shared/model/run/run.ts';
+import { isRemoval, type RunKind } from '../../../../shared/model/run/run-kind.ts';
+import type { RunLine } from '../../../../shared/model/run/run-line.ts';
+import { resourceLabelsOf, shortDigest, stopText } from '../../../../shared/render/text/approval-text.ts';
+import { lineStyle, type StatusStyle, statusStyles } from '../../../../shared/render/text/labels.ts';
+import { everyProblem, isProblemOf, outcomeOf } from '../../../../shared/render/text/outcome.ts';
+import { lineChanges } from '../../../../shared/render/text/planned-changes.ts';
+import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
+import { findRun } from '../../../../shared/store/runs/find-run.ts';
+import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
+import { readLinesOfRound } from '../../../../shared/store/runs/run-store.ts';
+import type { View } from '../../commands/view.ts';
+import { reportWithFlags } from '../../output/next-command.ts';
+import { loadRunReport } from '../../runs/run-report.ts';
+import type { Badge, LineView, RunView } from '../views.ts';
+import { changeTone, fieldView, isRunning, pairsOf, problemView, runSummary } from './display.ts';
+
+/** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */
+export async function runView({ store, repository, flags }: View, wanted: string): Promise<RunView> {
+  const run = await findRun(store, repository.id, wanted);
+  const [lines, events, report] = await Promise.all([
+    readLinesOfRound(store.table, run),
+    readLog(store, run.id),
+    isRunning(run) || run.report === undefined ? undefined : loadRunReport(store, run).then((stored) => reportWithFlags(stored, flags)),
+  ]);
+  const byId = new Map(lines.map((line) => [line.spec.id, line]));
+  const problem = report ? report.problem : run.problem;
+  return {
+    ...runSummary(run),
+    activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
+    summary: report && outcomeOf(report).title,
+    digest: run.question?.digest,
+    lines: report ? report.lines.map((line) => reportedLine(line, report, byId.get(line.id))) : liveLines(run, lines),
+    problems: problem && !report?.lines.some((line) => isProblemOf(line, problem)) ? everyProblem(problem).map(problemView) : [],
+    notes: report ? notesOf(report) : [],
+    events: [{ at: run.startedAt, event: 'created', round: 1 } as const, ...events.filter(({ event }) => event !== 'created')].map(eventView),
+  };
+}
+
+const tones = { bad: 'bad', open: 'warn', done: 'good', same: 'neutral' } as const;
+
+/** A removal or rollback is not shown in the color of a successful write. */
+const lineBadge = ({ word, tone, symbol }: StatusStyle): Badge => ({ text: word, tone: symbol === '-' ? 'warn' : tones[tone] });
+
+/** Rollbacks and removals store the edges reversed. */
+const dependenciesOf = (line: RunLine, kind: RunKind | undefined): readonly string[] =>
+  isRollingBack(line) || isRemoval(kind) ? line.spec.dependants : line.spec.needs;
+
+const hasToolOutput = (line: RunLine | undefined): boolean => [line?.result, line?.applied].some((result) => result?.stack?.words ?? result?.stack?.diff);
+
+/** Shows only statuses and error codes. Until the round's report is written, one line's text may hold a secret that only another line knows. */
+function liveLines(run: Run, lines: readonly RunLine[]): LineView[] {
+  const queued = new Set(lines.flatMap(({ result, spec }) => (result ? [] : spec.dependants)));
+  const unfinished = (id: string): Badge => {
+    if (!isRunning(run)) return { text: 'not run', tone: 'neutral' };
+    return queued.has(id) ? { text: 'queued', tone: 'neutral' } : { text: 'running', tone: 'info' };
+  };
+  return lines.filter(isPlanLine).map((line) => {
+    const { spec, result, applied } = line;
+    const code = (result?.problem ?? applied?.problem)?.code;
+    const status = applied?.problem ? applied.status : result?.status;
+    return {
+      line: spec.id,
+      type: `${spec.adapter}.${spec.op}`,
+      needs: dependenciesOf(line, run.kind),
+      badge: status ? lineBadge(statusStyles[status]) : unfinished(spec.id),
+      changes: [],
+      details: [],
+      problem: code && problemView({ code, message: 'Details appear when the run pauses or finishes.' }),
+      hasToolOutput: hasToolOutput(line),
+    };
+  });
+}
+
+function reportedLine(line: LineReport, report: RunReport, stored: RunLine | undefined): LineView {
+  const { id, adapter, op, outputs, notes = {}, manual, problem } = line;
+  const waiting = { 'Waiting for': line.waitingFor ?? line.waitingOn, 'Manual step': manual?.instructions, 'Confirm with': manual?.confirm };
+  return {
+    line: id,
+    type: `${adapter}.${op}`,
+    needs: stored ? dependenciesOf(stored, report.kind) : [],
+    badge: lineBadge(lineStyle(line, report)),
+    changes: lineChanges(line).map(({ type, label, fields }) => ({
+      line: id,
+      label,
+      badge: { text: type, tone: changeTone(type) },
+      fields: fields.map(fieldView),
+    })),
+    details: [waiting, outputs, notes].flatMap(pairsOf),
+    problem: problem && problemView(problem),
+    hasToolOutput: hasToolOutput(stored),
+  };
+}
+
+const notesOf = (report: RunReport): string[] => [
+  ...(report.frozen ? [freezeText(report.frozen)] : []),
+  ...(report.stops ?? []).map((stop) => stopText(stop, report.round, resourceLabelsOf(report))),
+  ...report.notUndone.map((label) => `Not rolled back: ${label}`),
+  ...[...report.kept, ...(report.stays ?? [])].map((label) => `Left in place: ${label}`),
+  ...report.warnings.map(({ message }) => message),
+];
+
+/** Labels for the stored event names that do not explain themselves. */
+const eventBadges: Partial<Record<RunEvent['event'], Badge>> = {
+  created: { text: 'started', tone: 'neutral' },
+  asked: { text: 'approval requested', tone: 'warn' },
+  decided: { text: 'decision', tone: 'info' },
+  settled: { text: 'result recorded', tone: 'info' },
+  died: { text: 'crashed', tone: 'bad' },
+  'rolling back': { text: 'rolling back', tone: 'bad' },
+  'plan.stale': { text: 'plan out of date', tone: 'warn' },
+  'glass broken': { text: 'break-glass approval', tone: 'bad' },
+  'surface failed': { text: 'notification failed', tone: 'bad' },
+};
+
+function eventView({ at, event, round, detail, problem }: RunEvent): RunView['events'][number] {
+  const texts = [detail?.replace(/^[0-9a-f]{64}$/, (digest) => `plan ${shortDigest(digest)}`), problem && `${problem.code}: ${problem.message}`];
+  return { at, round, badge: eventBadges[event] ?? { text: event, tone: problem ? 'bad' : 'neutral' }, detail: texts.filter(Boolean).join('; ') };
+}

@@ -1,0 +1,77 @@
+import { problemOf } from '../../../../shared/errors/error.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { mainScope } from '../../../../shared/plan/scope.ts';
+import type { Item } from '../../../../shared/ports/table.ts';
+import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
+import { headOf } from '../../../../shared/store/ledger/head.ts';
+import { latestKey, parseReceipt, tryParseReceipt } from '../../../../shared/store/receipts/chain.ts';
+import { inBatches } from '../../../../shared/table/in-batches.ts';
+import { type ScopeAddress, scopePath } from '../../../../shared/table/keys.ts';
+import type { State } from '../../backends/backend.ts';
+import type { Queries, ScopeSummary } from '../views.ts';
+import { placeOf, statusBadge } from './display.ts';
+import type { SummaryCache } from './summary-cache.ts';
+
+const listHeads = ({ store, repository }: State): Promise<Item[]> => store.table.list({ index: 'repo', partition: repository.id, prefix: 'scope#' });
+
+const addressOf = (head: Item): ScopeAddress => head['address'] as ScopeAddress;
+
+/** Every scope with a receipt: the default branch first, destroyed scopes last. */
+export async function listScopes(state: State): Promise<Queries['scopes']> {
+  const heads = (await listHeads(state)).filter((head) => head['receipt'] !== undefined);
+  const scopes = heads.map((head) => ({ ...placeOf(addressOf(head)), destroyed: head['tombstone'] !== undefined }));
+  return scopes.sort((a, b) => Number(a.destroyed) - Number(b.destroyed) || Number(b.scope === mainScope) - Number(a.scope === mainScope));
+}
+
+/** The scopes that manage resources, most recently changed first. */
+export async function listLiveScopes(state: State, cache: SummaryCache): Promise<ScopeSummary[]> {
+  // A destroy that has not finished still has an open run.
+  const heads = (await listHeads(state)).filter(({ receipt, tombstone, openRuns }) => receipt && (!tombstone || openRuns));
+  const scopes = await inBatches(heads, (head) => summarizeScope(state, head, cache));
+  return scopes.filter(({ latest }) => latest?.managed !== 0).sort((a, b) => (b.latest?.at ?? '').localeCompare(a.latest?.at ?? ''));
+}
+
+async function summarizeScope({ store }: State, item: Item, cache: SummaryCache): Promise<ScopeSummary> {
+  const address = addressOf(item);
+  const place = { ...placeOf(address), isPreview: address.scope !== mainScope };
+  try {
+    const head = headOf(item);
+    return await cache(`receipt ${head.receipt}`, async () => {
+      const key = latestKey(scopePath(address));
+      const stored = await store.objects.get(key);
+      const receipt = validateStoredReport(parseReceipt(stored?.body ?? ''), 'The newest receipt');
+      const { run, commit, finishedAt: at, managed, status } = receipt;
+      const own = linksOf(receipt);
+      const links = own.length > 0 || isCompleteApply(receipt) ? own : await earlierLinks(store, key);
+      return { ...place, since: head.history[0]?.at, badge: statusBadge(status), latest: { run, commit, at, managed, links } };
+    });
+  } catch (error) {
+    // One damaged scope must not hide the others.
+    if (!['RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problemOf(error).code)) throw error;
+    return { ...place, since: undefined, badge: { text: 'unreadable', tone: 'bad' } };
+  }
+}
+
+const isCompleteApply = ({ kind, status }: RunReport): boolean => kind === 'apply' && status === 'complete';
+
+const maxSearchedReceipts = 10;
+
+/** A failed or waiting run may have no outputs, while the previous deployment is still live. */
+async function earlierLinks({ objects }: State['store'], key: string): Promise<string[]> {
+  for (const { version } of (await objects.versions(key)).slice(1, maxSearchedReceipts)) {
+    const receipt = tryParseReceipt((await objects.get(key, version))?.body ?? '');
+    if (!receipt || receipt.tombstone) break;
+    if (isCompleteApply(receipt)) return linksOf(validateStoredReport(receipt, 'An earlier receipt'));
+  }
+  return [];
+}
+
+const maxLinks = 3;
+
+/** Public outputs that are web addresses, with those named like a preview first. */
+function linksOf({ lines }: RunReport): string[] {
+  const outputs = lines.flatMap((line) => Object.entries(line.outputs)).sort(([a], [b]) => Number(b.includes('preview')) - Number(a.includes('preview')));
+  const urls = outputs.flatMap(([, value]) => URL.parse(String(value)) ?? []);
+  const links = urls.filter(({ protocol, username, password }) => /^https?:$/.test(protocol) && username + password === '');
+  return [...new Set(links.map(({ href }) => href))].slice(0, maxLinks);
+}

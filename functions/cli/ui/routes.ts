@@ -1,0 +1,101 @@
+import { codes } from '../../../shared/errors/codes.ts';
+import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import { outcomeOf } from '../../../shared/render/text/outcome.ts';
+import type { Backend } from '../backends/backend.ts';
+import { toolOutput } from '../commands/tool-output.ts';
+import type { View } from '../commands/view.ts';
+import type { VerdictCommand } from '../model/input.ts';
+import { type HintFlags, withFlags } from '../output/next-command.ts';
+import { approvalView, toolDiffs } from './queries/approval.ts';
+import { plainScreen, statusBadge } from './queries/display.ts';
+import { listScans, scanView } from './queries/drift.ts';
+import { parseDriftFile, readDriftFile } from './queries/drift-file.ts';
+import { overview } from './queries/overview.ts';
+import { receiptsView } from './queries/receipts.ts';
+import { runView } from './queries/run.ts';
+import { listScopes } from './queries/scopes.ts';
+import { createSummaryCache } from './queries/summary-cache.ts';
+import type { Actions, Badge, Queries, SessionView } from './views.ts';
+
+/** What the console reads from and acts on. */
+export interface UiSource {
+  readonly read: Backend['read'];
+  /** Runs `approve` or `reject`, and returns the run's report once it pauses or finishes. */
+  decide(verdict: VerdictCommand, digest: string): Promise<RunReport>;
+  readonly flags: HintFlags;
+  /** Environments to show even if they have no state. */
+  readonly environments?: readonly string[];
+  /** The path of a drift document or stream. */
+  readonly file?: string | undefined;
+}
+
+type Handler<T> = (query: URLSearchParams, body: Buffer) => T | Promise<T>;
+type Handlers<Responses> = { readonly [Name in keyof Responses]: Handler<Responses[Name]> };
+
+/** By method and path, such as `GET /api/run`. */
+export type Routes = ReadonlyMap<string, Handler<unknown>>;
+
+export function createRoutes(source: UiSource): Routes {
+  const read = <T>(use: (view: View) => Promise<T>): Promise<T> => source.read(({ store, repository }) => use({ store, repository, flags: source.flags }));
+  const cache = createSummaryCache();
+  const queries: Handlers<Queries> = {
+    session: () => sessionView(source),
+    overview: () => read((view) => overview(view, source.environments ?? [], cache)),
+    run: (query) => read((view) => runView(view, required(query, 'run'))),
+    'tool-output': (query) =>
+      read(async (view) => (await toolOutput({ ...view, run: required(query, 'run'), other: required(query, 'line') })).text(plainScreen)),
+    approval: (query) => read((view) => approvalView(view, required(query, 'digest'))),
+    'tool-diff': (query) => read((view) => toolDiffs(view, required(query, 'digest'))),
+    scans: () => read((view) => listScans(view, cache)),
+    drift: (query) => read((view) => scanView(view, required(query, 'run'))),
+    'drift-file': () => readDriftFile(source.file),
+    scopes: () => read(listScopes),
+    receipts: (query) =>
+      read((view) => receiptsView(view, { plan: required(query, 'plan'), environment: required(query, 'environment'), scope: required(query, 'scope') })),
+  };
+  const actions: Handlers<Actions> = {
+    approve: (query) => decide(source, 'approve', required(query, 'digest')),
+    reject: (query) => decide(source, 'reject', required(query, 'digest')),
+    'open-drift': (query, body) => parseDriftFile(required(query, 'name'), body),
+  };
+  const under = (method: string, handlers: Record<string, Handler<unknown>>) =>
+    Object.entries(handlers).map(([name, handler]) => [`${method} /api/${name}`, withHintFlags(handler, source.flags)] as const);
+  return new Map([...under('GET', queries), ...under('POST', actions)]);
+}
+
+/** Makes the commands that an error suggests use the console's backend. */
+function withHintFlags(handler: Handler<unknown>, flags: HintFlags): Handler<unknown> {
+  return async (query, body) => {
+    try {
+      return await handler(query, body);
+    } catch (cause) {
+      const problem = problemOf(cause);
+      throw new LockkeeperError({ ...problem, hint: withFlags(problem.hint ?? codes[problem.code].hint, flags) }, { cause });
+    }
+  };
+}
+
+function required(query: URLSearchParams, name: string): string {
+  const value = query.get(name);
+  if (value) return value;
+  throw new LockkeeperError({ code: 'USAGE', message: `The address has no ${name}.`, hint: 'Check that the link is complete.' });
+}
+
+function sessionView({ flags, file }: UiSource): SessionView {
+  const example = 'lockkeeper runs';
+  return {
+    target: flags.stack ?? (flags.sim ? 'Simulated providers' : 'Local state'),
+    isLocal: flags.stack === undefined,
+    flags: withFlags(`\`${example}\``, flags).slice(example.length + 1, -1),
+    file,
+  };
+}
+
+async function decide(source: UiSource, verdict: VerdictCommand, digest: string): Promise<Badge> {
+  if (!/^[0-9a-f]{64}$/.test(digest)) throw new LockkeeperError({ code: 'USAGE', message: 'A decision needs the full plan digest.', hint: 'Reload the page.' });
+  const report = await source.decide(verdict, digest);
+  const isReplanned = report.status === 'awaiting' && report.question?.digest !== digest;
+  const text = isReplanned ? 'Lockkeeper had to plan again. Review the new plan.' : `Your decision was recorded. ${outcomeOf(report).title}.`;
+  return { text, tone: statusBadge(report.status).tone };
+}

@@ -1,0 +1,133 @@
+import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import { exemptFields } from '../../../shared/redact/exempt-fields.ts';
+import type { Redactor } from '../../../shared/redact/redactor.ts';
+import { printable } from '../output/tool-text.ts';
+import { problemView } from './queries/display.ts';
+import type { Routes } from './routes.ts';
+
+export interface ServerOptions {
+  readonly routes: Routes;
+  readonly redactor: Redactor;
+  /** The folder that `bundleUi` wrote. */
+  readonly assets: string;
+  /** Defaults to a free port. */
+  readonly port?: number | undefined;
+}
+
+export interface UiServer {
+  /** The address to open. The token is in its fragment, which browsers never send. */
+  readonly url: string;
+  /** Disconnects browsers, and waits for requests to release the state. */
+  close(): Promise<void>;
+}
+
+interface Reply {
+  readonly status: number;
+  readonly type: string;
+  readonly body: string | Buffer;
+}
+
+const securityHeaders = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'",
+  'cross-origin-opener-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+  'referrer-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+  'cache-control': 'no-store',
+};
+
+const assetTypes = { 'index.html': 'text/html', 'app.js': 'text/javascript', 'app.css': 'text/css', 'icon.svg': 'image/svg+xml' };
+const maxBodyMiB = 64;
+const errorStatuses: Readonly<Record<string, number>> = { USAGE: 400, NOT_FOUND: 404, INTERNAL: 500 };
+
+/** Serves the console on loopback. @throws LockkeeperError USAGE if the port cannot be used. */
+export async function startUiServer(options: ServerOptions): Promise<UiServer> {
+  const token = randomBytes(24).toString('hex');
+  const assets = readAssets(options.assets);
+  const pending = new Set<Promise<unknown>>();
+
+  async function reply(request: IncomingMessage): Promise<Reply> {
+    if (!isSameOrigin(request)) return refusal(403, 'The console only accepts requests from its own address.');
+    const url = new URL(request.url ?? '/', 'http://127.0.0.1');
+    const asset = request.method === 'GET' ? assets.get(url.pathname) : undefined;
+    if (asset) return asset;
+    if (!hasToken(request, token)) return refusal(401, 'The access token is missing, or belongs to an earlier launch.');
+    const route = options.routes.get(`${request.method} ${url.pathname}`);
+    if (!route) throw new LockkeeperError({ code: 'NOT_FOUND', message: 'The console has no such route.', hint: 'Reload the page.' });
+    return maskedJson(200, await route(url.searchParams, await readBody(request)), options.redactor);
+  }
+
+  const server = createServer((request, response) => {
+    const handled = reply(request)
+      .catch((error: unknown) => {
+        const problem = problemOf(error);
+        return maskedJson(errorStatuses[problem.code] ?? 422, problemView(problem), options.redactor);
+      })
+      .then(({ status, type, body }) => response.writeHead(status, { ...securityHeaders, 'content-type': `${type}; charset=utf-8` }).end(body))
+      .finally(() => pending.delete(handled));
+    pending.add(handled);
+  });
+  return {
+    url: `http://127.0.0.1:${await listen(server, options.port ?? 0)}/#/?t=${token}`,
+    async close() {
+      server.close().closeAllConnections();
+      await Promise.all(pending);
+    },
+  };
+}
+
+const readAssets = (folder: string): ReadonlyMap<string, Reply> =>
+  new Map(
+    Object.entries(assetTypes).map(([name, type]) => [name === 'index.html' ? '/' : `/${name}`, { status: 200, type, body: readFileSync(join(folder, name)) }]),
+  );
+
+async function listen(server: Server, port: number): Promise<number> {
+  try {
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+    return (server.address() as AddressInfo).port;
+  } catch (cause) {
+    const message = `Cannot listen on port ${port}: ${(cause as NodeJS.ErrnoException).code}.`;
+    throw new LockkeeperError({ code: 'USAGE', message, hint: 'Pass a free port up to 65535, or omit --port.' }, { cause });
+  }
+}
+
+/** The Host check stops DNS rebinding. Browsers omit Origin only from GET requests. */
+function isSameOrigin({ headers: { host, origin }, method, socket }: IncomingMessage): boolean {
+  const isOwnHost = ['127.0.0.1', 'localhost'].some((name) => host === new URL(`http://${name}:${socket.localPort}`).host);
+  return isOwnHost && (origin === undefined ? method === 'GET' : origin === `http://${host}`);
+}
+
+/** A header rather than a cookie, because cookies are also sent to every other port of the host. */
+function hasToken({ headers }: IncomingMessage, token: string): boolean {
+  const [given, expected] = [Buffer.from(headers.authorization ?? ''), Buffer.from(`Bearer ${token}`)];
+  return given.length === expected.length && timingSafeEqual(given, expected);
+}
+
+/** Drains an oversized body, because a browser does not read the response before it has finished sending. */
+async function readBody(request: AsyncIterable<Buffer>): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let room = maxBodyMiB * 2 ** 20;
+  for await (const chunk of request) {
+    room -= chunk.length;
+    if (room >= 0) chunks.push(chunk);
+  }
+  if (room >= 0) return Buffer.concat(chunks);
+  throw new LockkeeperError({ code: 'USAGE', message: `The file is larger than ${maxBodyMiB} MiB.`, hint: 'Open it with `lockkeeper ui <file>`.' });
+}
+
+function refusal(status: number, message: string): Reply {
+  return { status, type: 'application/json', body: JSON.stringify({ code: 'USAGE', message, hint: 'Open the address that `lockkeeper ui` printed.' }) };
+}
+
+/** Masks secrets and escapes invisible characters in every string. Views never use user text as a key. */
+function maskedJson(status: number, view: unknown, redactor: Redactor): Reply {
+  const mask = (key: string, value: unknown): unknown => (typeof value === 'string' ? printable(exemptFields.has(key) ? value : redactor.mask(value)) : value);
+  return { status, type: 'application/json', body: JSON.stringify(view, mask) };
+}

@@ -1,0 +1,206 @@
+/** The JSON that the console's server sends to the browser. Queries copy fields one by one, so stored keys, tokens and ciphertext stay behind. */
+
+export type Tone = 'good' | 'bad' | 'warn' | 'info' | 'neutral';
+
+export interface Badge {
+  readonly text: string;
+  readonly tone: Tone;
+}
+
+export interface ProblemView {
+  readonly code: string;
+  readonly message: string;
+  readonly hint?: string | undefined;
+}
+
+export interface Pair {
+  readonly name: string;
+  readonly value: string;
+}
+
+export interface SessionView {
+  readonly target: string;
+  readonly isLocal: boolean;
+  /** Appended to suggested commands, such as ` --sim`. */
+  readonly flags: string;
+  /** The drift file named on the command line. */
+  readonly file?: string | undefined;
+}
+
+export interface Place {
+  readonly plan: string;
+  readonly environment: string;
+  readonly scope: string;
+  /** The scope in words, such as `Pull request #7`. */
+  readonly title: string;
+}
+
+export interface RunSummary extends Place {
+  readonly run: string;
+  readonly kind: string;
+  readonly commit: string;
+  readonly startedAt: string;
+  readonly by: string | undefined;
+  readonly badge: Badge;
+}
+
+export interface ScopeSummary extends Place {
+  readonly isPreview: boolean;
+  /** The time of the oldest commit in the scope's history. */
+  readonly since: string | undefined;
+  readonly badge: Badge;
+  /** Absent if the scope has no readable receipt. */
+  readonly latest?: { readonly run: string; readonly commit: string; readonly at: string; readonly managed: number; readonly links: readonly string[] };
+}
+
+export interface ScanSummary extends Place {
+  readonly run: string;
+  readonly at: string;
+  readonly badges: readonly Badge[];
+  readonly hasDrift: boolean;
+}
+
+export interface OverviewView {
+  readonly repository: string;
+  readonly environments: readonly string[];
+  readonly scopes: readonly ScopeSummary[];
+  readonly approvals: readonly (RunSummary & { readonly digest: string; readonly expiresAt: string })[];
+  readonly freezes: readonly { readonly environment: string; readonly text: string }[];
+  readonly scans: readonly ScanSummary[];
+  readonly runs: readonly RunSummary[];
+}
+
+export interface FieldView {
+  readonly path: string;
+  readonly before: string;
+  readonly after: string;
+  readonly forcesReplacement?: boolean;
+}
+
+export interface ChangeView {
+  readonly line: string;
+  readonly label: string;
+  readonly badge: Badge;
+  readonly fields: readonly FieldView[];
+}
+
+export interface LineView {
+  readonly line: string;
+  readonly type: string;
+  readonly needs: readonly string[];
+  readonly badge: Badge;
+  readonly changes: readonly ChangeView[];
+  readonly details: readonly Pair[];
+  readonly problem: ProblemView | undefined;
+  readonly hasToolOutput: boolean;
+}
+
+export interface RunView extends RunSummary {
+  readonly activity: 'running' | 'paused' | 'ended';
+  readonly summary: string | undefined;
+  readonly digest: string | undefined;
+  readonly lines: readonly LineView[];
+  readonly problems: readonly ProblemView[];
+  readonly notes: readonly string[];
+  readonly events: readonly { readonly at: string; readonly round: number; readonly badge: Badge; readonly detail: string }[];
+}
+
+export interface ApprovalView extends Place {
+  readonly digest: string;
+  readonly kind: string;
+  readonly commit: string;
+  readonly run: string | undefined;
+  readonly badge: Badge;
+  /** Set while the plan can be approved or rejected. */
+  readonly expiresAt: string | undefined;
+  /** The digest of the plan that replaced this one. */
+  readonly replacedBy: string | undefined;
+  readonly previous: { readonly digest: string; readonly reason: string; readonly comparison: string } | undefined;
+  readonly details: readonly Pair[];
+  readonly warnings: readonly string[];
+  readonly notes: readonly Pair[];
+  /** Most destructive first. */
+  readonly changes: readonly ChangeView[];
+  readonly destructive: number;
+  readonly unchanged: number;
+  readonly hasToolDiff: boolean;
+}
+
+export interface DriftRecordView {
+  readonly address: string;
+  readonly badge: Badge;
+  readonly read: string;
+  readonly fields: readonly FieldView[];
+  readonly notes: readonly string[];
+}
+
+export interface DriftBlockView {
+  readonly name: string;
+  readonly badge: Badge;
+  /** The read that produced the block's status. */
+  readonly read: string;
+  readonly records: readonly DriftRecordView[];
+}
+
+export interface DriftView {
+  readonly title: string;
+  readonly at: string | undefined;
+  readonly warnings: readonly string[];
+  readonly blocks: readonly DriftBlockView[];
+}
+
+export interface ReceiptView {
+  readonly run: string;
+  readonly round: number;
+  readonly commit: string;
+  readonly at: string;
+  readonly summary: string;
+  readonly hash: string;
+  readonly by: string | undefined;
+  readonly approvers: readonly string[];
+  readonly digest: string | undefined;
+}
+
+export interface ResourceEvent extends Pick<ChangeView, 'badge' | 'fields'> {
+  /** An index into `ReceiptsView.receipts`. */
+  readonly receipt: number;
+  /** Set if the change was made before the run planned again: the plans that were approved until then. */
+  readonly earlierPlans?: readonly string[];
+}
+
+export interface ResourceHistory extends Pick<ChangeView, 'line' | 'label'> {
+  readonly id: string;
+  /** Newest first. */
+  readonly events: readonly ResourceEvent[];
+}
+
+export interface ReceiptsView extends Place {
+  readonly links: number;
+  /** Why the chain does not verify. */
+  readonly broken: string | undefined;
+  /** Oldest first. */
+  readonly receipts: readonly ReceiptView[];
+  readonly resources: readonly ResourceHistory[];
+}
+
+/** The response of each `GET /api/<name>`. */
+export interface Queries {
+  readonly session: SessionView;
+  readonly overview: OverviewView;
+  readonly run: RunView;
+  readonly 'tool-output': string;
+  readonly approval: ApprovalView;
+  readonly 'tool-diff': readonly Pair[];
+  readonly scans: readonly ScanSummary[];
+  readonly drift: DriftView;
+  readonly 'drift-file': DriftView;
+  readonly scopes: readonly (Place & { readonly destroyed: boolean })[];
+  readonly receipts: ReceiptsView;
+}
+
+/** The response of each `POST /api/<name>`. */
+export interface Actions {
+  readonly approve: Badge;
+  readonly reject: Badge;
+  readonly 'open-drift': DriftView;
+}

@@ -1,0 +1,64 @@
+import type { VNode } from 'preact';
+import type { ChangeView, FieldView } from '../../views.ts';
+import { Paged } from './lists.tsx';
+import { Status } from './text.tsx';
+
+export const Fields = ({ fields }: { fields: readonly FieldView[] }): VNode => (
+  <Paged items={fields}>
+    {(page) => (
+      <dl class="fields">
+        {page.map(({ path, before, after, forcesReplacement }) => (
+          <div key={path}>
+            <dt>
+              {path} {forcesReplacement && <span class="badge bad">forces replacement</span>}
+            </dt>
+            <dd>
+              {before === after && isPlaceholder(after) ? (
+                <span class="muted">changed {after}</span>
+              ) : (
+                <>
+                  <Value text={before} tone="bad" /> → <Value text={after} tone="good" />
+                </>
+              )}
+            </dd>
+          </div>
+        ))}
+      </dl>
+    )}
+  </Paged>
+);
+
+/** Literals are quoted, so only a placeholder such as `(secret)` starts with a parenthesis. */
+const isPlaceholder = (text: string): boolean => text.startsWith('(');
+
+const Value = ({ text, tone }: { text: string; tone: string }): VNode => <span class={isPlaceholder(text) ? 'muted' : `value ${tone}`}>{text}</span>;
+
+export const Changes = ({ changes }: { changes: readonly ChangeView[] }): VNode => (
+  <ul class="rows">
+    {changes.map(({ line, label, badge, fields }, at) => (
+      <li key={at} class={`change ${badge.tone}`}>
+        <div class="inline">
+          <Status badge={badge} />
+          <strong class="grow">{label}</strong>
+          <code class="muted">{line}</code>
+        </div>
+        <Fields fields={fields} />
+      </li>
+    ))}
+  </ul>
+);
+
+const rowTone = (row: string): string => (/^\s*(-|-\/\+|\+\/-) /.test(row) ? 'bad' : /^\s*\+ /.test(row) ? 'good' : /^\s*~ /.test(row) ? 'warn' : '');
+
+/** A tool's output, with the rows of a diff colored. */
+export const ToolText = ({ text }: { text: string }): VNode => (
+  <Paged items={text.trimEnd().split('\n')} size={500}>
+    {(rows) => (
+      <pre>
+        {rows.map((row, at) => (
+          <span key={at} class={rowTone(row)}>{`${row}\n`}</span>
+        ))}
+      </pre>
+    )}
+  </Paged>
+);

@@ -1,0 +1,83 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useContext } from 'preact/hooks';
+import type { ProblemView } from '../../views.ts';
+import { type Result, reloadQueries } from '../api.ts';
+import { Session } from '../session.ts';
+import { PageHeader } from './layout.tsx';
+import { Paged } from './lists.tsx';
+import { Prose } from './text.tsx';
+
+export function Empty({ title, command }: { title: string; command?: string }): VNode {
+  const { flags } = useContext(Session);
+  return (
+    <div class="empty">
+      <p>{title}</p>
+      {command && (
+        <code class="tag">
+          lockkeeper {command}
+          {flags}
+        </code>
+      )}
+    </div>
+  );
+}
+
+export const Problem = ({ problem: { code, message, hint }, children }: { problem: ProblemView; children?: ComponentChildren }): VNode => (
+  <div class="notice bad" role="alert">
+    <div class="problem">
+      <strong>{code}</strong>
+      <p>
+        <Prose text={message} />
+      </p>
+      {hint && (
+        <p class="muted">
+          <Prose text={hint} />
+        </p>
+      )}
+    </div>
+    {children}
+  </div>
+);
+
+export const Warnings = ({ texts }: { texts: readonly string[] }): VNode => (
+  <Paged items={texts} size={5}>
+    {(page) =>
+      page.map((text) => (
+        <div key={text} class="notice warn">
+          <p>
+            <Prose text={text} />
+          </p>
+        </div>
+      ))
+    }
+  </Paged>
+);
+
+/** Shows a query's data, its error or a loading state. `title` heads a page that failed to load. */
+export const Loaded = <T,>({
+  result: { data, problem },
+  title,
+  children,
+}: {
+  result: Result<T>;
+  title?: string;
+  children: (data: T) => ComponentChildren;
+}): VNode => (
+  <>
+    {problem && title && data === undefined && <PageHeader title={`${title} unavailable`} />}
+    {problem && (
+      <Problem problem={problem}>
+        <button type="button" onClick={reloadQueries}>
+          Try again
+        </button>
+      </Problem>
+    )}
+    {data === undefined
+      ? !problem && (
+          <p class="empty" aria-busy="true">
+            Loading…
+          </p>
+        )
+      : children(data)}
+  </>
+);

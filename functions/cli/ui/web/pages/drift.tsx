@@ -1,0 +1,163 @@
+import type { VNode } from 'preact';
+import { useContext, useState } from 'preact/hooks';
+import type { DriftBlockView, DriftRecordView, DriftView, ScanSummary } from '../../views.ts';
+import { post, type Result, useQuery } from '../api.ts';
+import { Fields } from '../components/diff.tsx';
+import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
+import { PageHeader, Panel } from '../components/layout.tsx';
+import { Filtered, Paged } from '../components/lists.tsx';
+import { Age, count, placeText, Status } from '../components/text.tsx';
+import { useParam } from '../router.ts';
+import { Session } from '../session.ts';
+
+/** `id` is a scan's run, `file` for the file named on the command line, or empty for the newest scan. */
+export function DriftPage({ id }: { id: string }): VNode {
+  const { file } = useContext(Session);
+  const scans = useQuery('scans', {}, () => 10_000);
+  const [opened, setOpened] = useState<Result<DriftView>>();
+  const current = opened ? undefined : id || scans.data?.[0]?.run;
+  async function open(input: HTMLInputElement): Promise<void> {
+    const chosen = input.files?.[0];
+    if (!chosen) return;
+    input.value = '';
+    setOpened({});
+    setOpened(await post('open-drift', { name: chosen.name }, chosen));
+  }
+  const tab = (source: string, label: VNode | string): VNode => (
+    <a key={source} class="button" href={`#/drift/${source}`} aria-current={source === current} onClick={() => setOpened(undefined)}>
+      {label}
+    </a>
+  );
+  return (
+    <>
+      <PageHeader
+        title="Drift"
+        action={
+          <label class="button">
+            Open document or stream
+            <input type="file" onChange={(event) => open(event.currentTarget)} />
+          </label>
+        }
+      >
+        Differences between what was applied and what is live
+      </PageHeader>
+      <nav class="inline" aria-label="Scans">
+        {file && tab('file', file.replace(/^.*[\\/]/, ''))}
+        {scans.data?.map((scan) =>
+          tab(
+            scan.run,
+            <>
+              {placeText(scan)}{' '}
+              <span class="muted">
+                <Age at={scan.at} />
+              </span>
+            </>,
+          ),
+        )}
+      </nav>
+      {opened ? <OpenedFile {...opened} /> : current ? <StoredDrift source={current} /> : <NoScans {...scans} />}
+    </>
+  );
+}
+
+const OpenedFile = (result: Result<DriftView>): VNode =>
+  result.problem ? <Problem problem={result.problem} /> : <Loaded result={result}>{(view) => <Drift {...view} />}</Loaded>;
+
+const NoScans = (result: Result<readonly ScanSummary[]>): VNode => (
+  <Loaded result={result}>
+    {() => (
+      <div class="panel">
+        <Empty title="No drift scans yet" command="drift --env <name>" />
+      </div>
+    )}
+  </Loaded>
+);
+
+/** A file is read again periodically, to follow a stream that is still being written. */
+function StoredDrift({ source }: { source: string }): VNode {
+  const result = useQuery(source === 'file' ? 'drift-file' : 'drift', { run: source }, () => (source === 'file' ? 3000 : undefined));
+  return <Loaded result={result}>{(view) => <Drift {...view} />}</Loaded>;
+}
+
+const recordText = ({ address, read, fields }: DriftRecordView): string => [address, read, ...fields.map(({ path }) => path)].join(' ');
+
+const Drift = ({ title, at, warnings, blocks }: DriftView): VNode => (
+  <>
+    <Warnings texts={warnings} />
+    <Panel
+      title={title}
+      action={
+        at && (
+          <span class="muted">
+            Observed <Age at={at} />
+          </span>
+        )
+      }
+    >
+      {blocks.length === 0 ? (
+        <Empty title="No resources were read" />
+      ) : (
+        <Filtered
+          items={blocks}
+          size={60}
+          noun="blocks"
+          textOf={({ name, records }) => [name, ...records.map(recordText)].join(' ')}
+          badgesOf={({ records }) => records.map(({ badge }) => badge)}
+        >
+          {(page) => (
+            <div class="cards">
+              {page.map((block) => (
+                <Card key={block.name} {...block} />
+              ))}
+            </div>
+          )}
+        </Filtered>
+      )}
+      <p class="padded muted">
+        Values are shown as expected → live. Filled cards were compared with live resources. Dashed cards come from stored state or an ownership check.
+      </p>
+    </Panel>
+  </>
+);
+
+function Card({ name, badge, read, records }: DriftBlockView): VNode {
+  const [search] = useParam('q');
+  const [status] = useParam('status');
+  const matches = records.filter(
+    (record) => recordText(record).toLowerCase().includes(search.trim().toLowerCase()) && (!status || record.badge.text === status),
+  );
+  return (
+    <article class={`card ${badge.tone}`} data-read={read}>
+      <header>
+        <div class="grow">
+          <h3>{name}</h3>
+          <span class="muted">
+            {count(records.length, 'record')} · {read}
+          </span>
+        </div>
+        <Status badge={badge} />
+      </header>
+      <Paged items={matches.length > 0 ? matches : records} size={4}>
+        {(page) => (
+          <ul class="rows">
+            {page.map((record, at) => (
+              <li key={at}>
+                <div class="inline">
+                  <code class="grow">{record.address}</code>
+                  {record.read !== read && <span class="tag">{record.read}</span>}
+                  {records.length > 1 && <Status badge={record.badge} />}
+                </div>
+                {record.notes.map((note) => (
+                  <p key={note} class="muted">
+                    {note}
+                  </p>
+                ))}
+                <Fields fields={record.fields} />
+              </li>
+            ))}
+          </ul>
+        )}
+      </Paged>
+    </article>
+  );
+}

@@ -1,0 +1,259 @@
+import type { VNode } from 'preact';
+import type { OverviewView, RunSummary, ScopeSummary, Tone } from '../../views.ts';
+import { type Result, useQuery } from '../api.ts';
+import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
+import { PageHeader, Panel, Table } from '../components/layout.tsx';
+import { Filtered, Paged } from '../components/lists.tsx';
+import { Age, Commit, capitalize, count, placeText, RunLink, Status, short } from '../components/text.tsx';
+import { receiptsLink } from '../router.ts';
+
+const useOverview = (): Result<OverviewView> => useQuery('overview', {}, () => 10_000);
+
+export const OverviewPage = (): VNode => (
+  <Loaded result={useOverview()} title="Overview">
+    {(view) => <Overview {...view} />}
+  </Loaded>
+);
+
+export const ApprovalsPage = (): VNode => (
+  <Loaded result={useOverview()} title="Approvals">
+    {(view) => (
+      <>
+        <PageHeader title="Approvals">{view.repository}</PageHeader>
+        <Approvals {...view} />
+      </>
+    )}
+  </Loaded>
+);
+
+export const RunsPage = (): VNode => (
+  <Loaded result={useOverview()} title="Runs">
+    {({ repository, runs }) => (
+      <>
+        <PageHeader title="Runs">{repository}</PageHeader>
+        <Panel title="Recent runs">
+          {runs.length === 0 ? (
+            <Runs runs={runs} />
+          ) : (
+            <Filtered
+              items={runs}
+              noun="runs"
+              textOf={(run) => [run.run, run.kind, placeText(run), run.commit, run.by].join(' ')}
+              badgesOf={({ badge }) => [badge]}
+            >
+              {(page) => <Runs runs={page} />}
+            </Filtered>
+          )}
+        </Panel>
+      </>
+    )}
+  </Loaded>
+);
+
+function Overview(view: OverviewView): VNode {
+  const { repository, scopes, approvals, freezes, scans, runs } = view;
+  const previews = scopes.filter(({ isPreview }) => isPreview);
+  const drifted = new Set(scans.filter(({ hasDrift }) => hasDrift).map(placeText));
+  return (
+    <>
+      <PageHeader title="Overview">{repository}</PageHeader>
+      <dl class="figures">
+        <Figure name="Pending approvals" value={approvals.length} tone="warn" />
+        <Figure name="Live previews" value={previews.length} tone="info" />
+        <Figure name="Drifted at last scan" value={scans.length === 0 ? undefined : drifted.size} tone="bad" />
+        <Figure name="Freezes" value={freezes.length} tone="warn" />
+      </dl>
+      <Warnings texts={freezes.map(({ text }) => text)} />
+      {approvals.length > 0 && <Approvals {...view} />}
+      <div class="columns even">
+        <Environments {...view} />
+        <Scans {...view} />
+      </div>
+      <Previews previews={previews} />
+      <Panel title="Recent runs" action={<a href="#/runs">More runs</a>}>
+        <Runs runs={runs.slice(0, 6)} />
+      </Panel>
+    </>
+  );
+}
+
+const Figure = ({ name, value, tone }: { name: string; value: number | undefined; tone: Tone }): VNode => (
+  <div class={`panel ${value ? tone : 'neutral'}`}>
+    <dt>{name}</dt>
+    <dd>{value ?? '–'}</dd>
+  </div>
+);
+
+const Approvals = ({ approvals }: OverviewView): VNode => (
+  <Panel title="Pending approvals">
+    {approvals.length === 0 && <Empty title="No plans are waiting for approval" />}
+    <ul class="rows">
+      {approvals.map((approval) => (
+        <li key={approval.run} class="inline">
+          <div class="grow">
+            <strong>
+              {capitalize(approval.kind)} {placeText(approval)}
+            </strong>
+            <div class="meta">
+              <span>
+                Plan <code>{short(approval.digest)}</code>
+              </span>
+              <span>
+                Commit <Commit sha={approval.commit} />
+              </span>
+              <span>
+                Expires <Age at={approval.expiresAt} />
+              </span>
+            </div>
+          </div>
+          <Status badge={approval.badge} />
+          <a class="button primary" href={`#/approvals/${approval.digest}`}>
+            Review
+          </a>
+        </li>
+      ))}
+    </ul>
+  </Panel>
+);
+
+const Environments = ({ environments, scopes, freezes }: OverviewView): VNode => (
+  <Panel title="Environments">
+    {environments.length === 0 && <Empty title="No environments yet" command="init" />}
+    <ul class="rows">
+      {environments.map((name) => (
+        <Environment
+          key={name}
+          name={name}
+          scopes={scopes.filter(({ environment }) => environment === name)}
+          isFrozen={freezes.some(({ environment }) => environment === name)}
+        />
+      ))}
+    </ul>
+  </Panel>
+);
+
+function Environment({ name, scopes, isFrozen }: { name: string; scopes: readonly ScopeSummary[]; isFrozen: boolean }): VNode {
+  const managed = scopes.reduce((sum, { latest }) => sum + (latest?.managed ?? 0), 0);
+  return (
+    <li>
+      <div class="inline">
+        <strong class="grow">{name}</strong>
+        {isFrozen && <span class="badge info">frozen</span>}
+        <span class="muted">{scopes.length === 0 ? 'No resources' : `${count(managed, 'resource')} in ${count(scopes.length, 'scope')}`}</span>
+      </div>
+      {scopes
+        .filter(({ isPreview }) => !isPreview)
+        .map((scope) => (
+          <div key={scope.plan} class="meta">
+            <a href={receiptsLink(scope)}>{scope.plan}</a>
+            {scope.latest && (
+              <>
+                <Commit sha={scope.latest.commit} />
+                <Age at={scope.latest.at} />
+              </>
+            )}
+            <Status badge={scope.badge} />
+          </div>
+        ))}
+    </li>
+  );
+}
+
+const Scans = ({ scans }: OverviewView): VNode => (
+  <Panel title="Drift">
+    {scans.length === 0 && <Empty title="No drift scans yet" command="drift --env <name>" />}
+    <ul class="rows">
+      {scans.map((scan) => (
+        <li key={scan.run}>
+          <div class="inline">
+            <a class="grow" href={`#/drift/${scan.run}`}>
+              <strong>{placeText(scan)}</strong>
+            </a>
+            <span class="muted">
+              Scanned <Age at={scan.at} />
+            </span>
+          </div>
+          <div class="inline">
+            {scan.badges.map((badge) => (
+              <Status key={badge.text} badge={badge} />
+            ))}
+          </div>
+        </li>
+      ))}
+    </ul>
+  </Panel>
+);
+
+const Previews = ({ previews }: { previews: readonly ScopeSummary[] }): VNode => (
+  <Panel title="Live previews">
+    {previews.length === 0 ? (
+      <Empty title="No pull request or branch has resources" />
+    ) : (
+      <Paged items={previews} size={10}>
+        {(page) => (
+          <Table columns={['Preview', 'Links', 'Resources', 'Created', 'Last run', 'Status']}>
+            {page.map((scope) => (
+              <Preview key={receiptsLink(scope)} {...scope} />
+            ))}
+          </Table>
+        )}
+      </Paged>
+    )}
+  </Panel>
+);
+
+const Preview = ({ latest, since, badge, ...place }: ScopeSummary): VNode => (
+  <tr>
+    <td>
+      <a href={receiptsLink(place)}>{placeText(place)}</a>
+    </td>
+    <td>
+      {latest?.links.length
+        ? latest.links.map((link) => (
+            <a key={link} class="external" href={link} target="_blank" rel="noreferrer">
+              {link.replace(/^https:\/\/|\/$/g, '')}
+            </a>
+          ))
+        : '–'}
+    </td>
+    <td>{latest?.managed}</td>
+    <td>{since && <Age at={since} />}</td>
+    <td>
+      {latest && (
+        <a href={`#/runs/${latest.run}`}>
+          <Age at={latest.at} />
+        </a>
+      )}
+    </td>
+    <td>
+      <Status badge={badge} />
+    </td>
+  </tr>
+);
+
+function Runs({ runs }: { runs: readonly RunSummary[] }): VNode {
+  if (runs.length === 0) return <Empty title="No runs yet" command="apply" />;
+  return (
+    <Table columns={['Run', 'Kind', 'Scope', 'Commit', 'Started', 'Status']}>
+      {runs.map((run) => (
+        <tr key={run.run}>
+          <td>
+            <RunLink run={run.run} />
+          </td>
+          <td>{capitalize(run.kind)}</td>
+          <td>{placeText(run)}</td>
+          <td>
+            <Commit sha={run.commit} />
+          </td>
+          <td>
+            <Age at={run.startedAt} />
+            {run.by && ` by ${run.by}`}
+          </td>
+          <td>
+            <Status badge={run.badge} />
+          </td>
+        </tr>
+      ))}
+    </Table>
+  );
+}

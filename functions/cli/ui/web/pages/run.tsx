@@ -1,0 +1,153 @@
+import type { VNode } from 'preact';
+import type { LineView, RunView } from '../../views.ts';
+import { useQuery } from '../api.ts';
+import { DependencyGraph } from '../components/dependency-graph.tsx';
+import { Changes, ToolText } from '../components/diff.tsx';
+import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
+import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
+import { Filtered, Paged } from '../components/lists.tsx';
+import { Age, Commit, capitalize, placeText, Status, short } from '../components/text.tsx';
+import { useParam, withParam } from '../router.ts';
+
+/** Each refresh reads every line, so large runs refresh less often. */
+const refreshMs = ({ activity, lines }: RunView): number | undefined =>
+  activity === 'ended' ? undefined : (activity === 'running' ? 1000 : 3000) + 3 * lines.length;
+
+export const RunPage = ({ id }: { id: string }): VNode => (
+  <Loaded result={useQuery('run', { run: id }, refreshMs)} title="Run">
+    {(run) => <Run {...run} />}
+  </Loaded>
+);
+
+function Run(view: RunView): VNode {
+  const { run, lines, digest, activity } = view;
+  const [wanted] = useParam('line');
+  const failed = lines.filter(({ badge }) => badge.tone === 'bad');
+  const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? lines[0];
+  const action = digest && (
+    <a class={activity === 'paused' ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
+      Review plan
+    </a>
+  );
+  return (
+    <>
+      <PageHeader title={`${capitalize(view.kind)} ${placeText(view)}`} badge={view.badge} action={action}>
+        <span>
+          Run <code>{short(run)}</code>
+        </span>
+        <span>
+          Commit <Commit sha={view.commit} />
+        </span>
+        <span>
+          Started <Age at={view.startedAt} />
+          {view.by && ` by ${view.by}`}
+        </span>
+        <span>{view.summary}</span>
+      </PageHeader>
+      {view.problems.map((problem, at) => (
+        <Problem key={at} problem={problem} />
+      ))}
+      <Paged items={failed} size={3}>
+        {(page) =>
+          page.map(
+            ({ line, problem }) =>
+              problem && (
+                <Problem key={line} problem={problem}>
+                  <a class="button" href={withParam('line', line)}>
+                    Go to {line}
+                  </a>
+                </Problem>
+              ),
+          )
+        }
+      </Paged>
+      <Warnings texts={view.notes} />
+      {selected ? (
+        <>
+          <DependencyGraph lines={lines} selected={selected.line} />
+          <div class="columns list-first">
+            <Lines lines={lines} selected={selected} />
+            <LineDetails key={selected.line} view={view} line={selected} />
+          </div>
+        </>
+      ) : (
+        <Panel title="Lines">
+          <Empty title={activity === 'running' ? 'The run is loading its plan' : 'This run has no lines'} />
+        </Panel>
+      )}
+      <Timeline {...view} />
+    </>
+  );
+}
+
+const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: LineView }): VNode => (
+  <Panel title="Lines">
+    <Filtered items={lines} noun="lines" textOf={({ line, type }) => `${line} ${type}`} badgesOf={({ badge }) => [badge]}>
+      {(page) => (
+        <ul class="choices">
+          {page.map(({ line, badge }) => (
+            <li key={line}>
+              <a href={withParam('line', line)} aria-current={line === selected.line}>
+                <span class="grow">{line}</span>
+                <Status badge={badge} />
+              </a>
+            </li>
+          ))}
+        </ul>
+      )}
+    </Filtered>
+  </Panel>
+);
+
+function LineDetails({ view, line: { line, type, needs, badge, problem, changes, details, hasToolOutput } }: { view: RunView; line: LineView }): VNode {
+  return (
+    <Panel title={`Line ${line}`} action={<Status badge={badge} />}>
+      <Pairs
+        pairs={[
+          { name: 'Type', value: type },
+          { name: 'Depends on', value: needs.join(', ') || 'Nothing' },
+          ...(problem ? [{ name: problem.code, value: problem.message }] : []),
+          ...details,
+        ]}
+      />
+      {view.activity === 'running' && <Empty title="Changes and outputs appear when the run pauses or finishes" />}
+      <Paged items={changes} size={20}>
+        {(page) => <Changes changes={page} />}
+      </Paged>
+      {hasToolOutput && <ToolOutput key={badge.text} run={view.run} line={line} />}
+    </Panel>
+  );
+}
+
+const ToolOutput = (params: { run: string; line: string }): VNode => (
+  <>
+    <header>
+      <h3>Tool output</h3>
+    </header>
+    <Loaded result={useQuery('tool-output', params)}>{(text) => <ToolText text={text} />}</Loaded>
+  </>
+);
+
+function elapsed(from: string, to: string): string {
+  const seconds = Math.max(0, Date.parse(to) - Date.parse(from)) / 1000;
+  return seconds < 120 ? `${seconds.toFixed(1)} s` : seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+}
+
+const Timeline = ({ events, startedAt }: RunView): VNode => (
+  <Panel title="Timeline and log">
+    <ol class="timeline">
+      {events.map(({ at, round, badge, detail }, index) => (
+        <li key={index} class={`inline ${badge.tone}`}>
+          <strong>{capitalize(badge.text)}</strong>
+          <span class="grow muted">{detail}</span>
+          <span class="muted">
+            Round {round} · +{elapsed(startedAt, at)} ·{' '}
+            <time dateTime={at} title={at}>
+              {new Date(at).toLocaleTimeString()}
+            </time>
+          </span>
+        </li>
+      ))}
+    </ol>
+  </Panel>
+);

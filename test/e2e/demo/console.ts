@@ -1,0 +1,30 @@
+import { join } from 'node:path';
+import { findRepository, installationFromOutputs } from '../../../functions/cli/backends/remote/installation.ts';
+import { recordOrFindDecision } from '../../../functions/cli/commands/decide.ts';
+import { loadRunReport } from '../../../functions/cli/runs/run-report.ts';
+import { createRoutes } from '../../../functions/cli/ui/routes.ts';
+import { startUiServer, type UiServer } from '../../../functions/cli/ui/server.ts';
+import { bundleUi } from '../../../infra/bundle-ui.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import { createRedactor } from '../../../shared/redact/redactor.ts';
+import { findRun } from '../../../shared/store/runs/find-run.ts';
+import { type DemoContext, untilIdle } from './context.ts';
+
+/** Serves the web console for the demo's emulator, with kim as its user. */
+export async function openConsole(context: DemoContext): Promise<UiServer> {
+  const { outputs, environment } = context.harness.stack;
+  const { store, name } = installationFromOutputs('Demo', outputs, environment);
+  const repository = await findRepository(store, { owner: demo.owner, name: demo.repository });
+  const routes = createRoutes({
+    read: (use) => use({ store, repository }),
+    async decide(verdict, digest) {
+      const { run } = await recordOrFindDecision(store, repository.id, digest, { verdict, person: { name: 'kim', through: 'machine' } }, context.log.note);
+      await untilIdle(context);
+      return loadRunReport(store, await findRun(store, repository.id, run.id));
+    },
+    flags: { stack: name, sim: false, local: false, stateDir: '.lockkeeper' },
+  });
+  const assets = join(context.folder, 'ui');
+  await bundleUi(assets);
+  return startUiServer({ routes, assets, redactor: createRedactor() });
+}

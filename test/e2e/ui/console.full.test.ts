@@ -1,0 +1,140 @@
+/** The web console in Chromium. */
+import { once } from 'node:events';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import axe from 'axe-core';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { localTiming } from '../../../infra/constructs/timing.ts';
+import { runAwaitingApproval } from '../../support/harness/approvals.ts';
+import { createHarness } from '../../support/harness/harness.ts';
+import { launchBrowser } from '../../support/ui/browser.ts';
+import { serveUi } from '../../support/ui/serve.ts';
+import { caller } from '../cli-caller.ts';
+import { packCli } from '../cli-package.ts';
+import { ask, planOf, removeVariable, variables } from '../production.ts';
+
+let browser: Browser;
+let page: Page;
+/** Script errors and policy violations. */
+let errors: string[];
+
+beforeAll(async () => {
+  browser = await launchBrowser();
+});
+afterAll(() => browser?.close());
+beforeEach(async () => {
+  errors = [];
+  page = await browser.newPage({ reducedMotion: 'reduce' });
+  page.setDefaultTimeout(120_000);
+  page.on('pageerror', ({ message }) => errors.push(message));
+  page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && errors.push(message.text()));
+});
+afterEach(async () => {
+  await page.close();
+  expect(errors).toEqual([]);
+});
+
+const see = (text: string): Promise<void> => page.getByText(text).first().waitFor();
+const press = (role: 'button' | 'link', name: string): Promise<void> => page.getByRole(role, { name, exact: true }).press('Enter');
+
+/** Waits for `text`, then runs axe: every rule in the light theme, and contrast in the dark one. */
+async function audit(text: string): Promise<void> {
+  await see(text);
+  if (await page.evaluate('!window.axe')) await page.evaluate(axe.source);
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme });
+    const options = { preload: false, ...(colorScheme === 'dark' && { runOnly: ['color-contrast'] }) };
+    const violations = await page.evaluate<axe.Result[]>(`axe.run(${JSON.stringify(options)}).then((result) => result.violations)`);
+    expect
+      .soft(
+        violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),
+        `${text}, ${colorScheme}`,
+      )
+      .toEqual([]);
+  }
+}
+
+test('the packaged CLI takes a release from approval to receipt and drift, by keyboard', async () => {
+  const me = caller((await packCli(localTiming)).main);
+  onTestFinished(me.remove);
+  me.plan(planOf('live'));
+  const ui = me.start('ui', '--sim', '--json');
+  const [printed] = await Promise.race([once(ui.child.stdout as Readable, 'data'), ui.ended.then(({ stderr }) => [stderr])]);
+  const { url } = JSON.parse(printed) as { url: string };
+  await page.goto(url);
+  await audit('No runs yet');
+  expect(page.url()).not.toContain('t=');
+  expect(await me.run('ui', '--port', new URL(url).port)).toMatchObject({ exit: 2, stderr: expect.stringContaining('EADDRINUSE') });
+
+  const { digest } = await ask(me);
+  await page.keyboard.type('ga');
+  await press('link', 'Review');
+  await audit(digest);
+  await press('button', 'Approve');
+  await audit('You allow 4 changes');
+  await press('button', 'Approve plan');
+  await see('Your decision was recorded');
+  expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
+  await audit('Result recorded');
+  await page.keyboard.type('ge');
+  await audit('Verified the chain of 1 receipt');
+
+  removeVariable(me, 'MODE');
+  await me.run('drift', '--sim', '--env', 'production', '--stream', '-o', 'drift.ndjson');
+  await me.run('freeze', 'production', '--sim', '--until', '1d', '--reason', 'Year-end close');
+  await page.keyboard.type('go');
+  await audit('Year-end close');
+  await page.keyboard.type('gd');
+  await audit('main/vars');
+  await page.getByLabel('Open document or stream').setInputFiles(join(me.folder, 'drift.ndjson'));
+  await page.getByRole('region', { name: 'drift.ndjson' }).getByText('1 missing').waitFor();
+
+  ui.child.kill('SIGINT');
+  expect(await ui.ended).toMatchObject({ exit: 0 });
+  await press('link', 'Runs');
+  await see('The console is not responding');
+});
+
+test('markup in a plan stays text, and the plan can be rejected [SEC-162]', async () => {
+  const harness = createHarness();
+  const markup = '<img src=x onerror=alert(1)>';
+  const run = await runAwaitingApproval(harness, [{ id: 'a', things: { [markup]: markup } }]);
+  await page.goto((await serveUi(harness)).url);
+  await press('link', 'Review');
+  await see(`"${markup}"`);
+  expect(await page.locator('main img').count()).toBe(0);
+  await press('button', 'Reject');
+  await press('button', 'Reject plan');
+  await see('Your decision was recorded');
+  expect([(await harness.run(run.id)).outcome, harness.provider.names()]).toEqual(['rejected', []]);
+});
+
+test('a missing token or run is explained, and the chosen theme is kept', async () => {
+  const { origin, url } = await serveUi(createHarness());
+  await page.goto(origin);
+  await audit('The access token is missing');
+  await page.getByLabel('Theme').selectOption('light');
+  await page.goto(url.replace('#/', '#/runs/abc'));
+  await see('Run "abc" was not found');
+  expect(await page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('light');
+});
+
+test('a run of 1,000 lines opens at a linked line, updates live and can be filtered', async () => {
+  const harness = createHarness();
+  const lines = Array.from({ length: 1000 }, (_, at) => ({ id: `l${at}`, things: { [`t${at}`]: '1' }, depends_on: at === 0 ? [] : [`l${at >> 2}`] }));
+  harness.pull(7, 'one', lines);
+  const id = await harness.command({ commit: 'one' });
+  const step = (): Promise<void> => harness.deliver(harness.queues.takeAt(0) ?? expect.fail('no message is due'));
+  while ((await harness.run(id)).phase !== 'applying') await step();
+  await page.goto(`${(await serveUi(harness)).url.replace('#/', `#/runs/${id}`)}&line=l900`);
+  await see('The 60 nearest to l900, of 1,000 lines');
+  await see('999 queued');
+  await step();
+  await see('1 applied');
+  await page.keyboard.type('/l777');
+  await see('999 hidden by the filter');
+  await page.getByRole('region', { name: 'Lines' }).getByRole('link').press('Enter');
+  await see('Line l777');
+  expect(await page.locator('.node').count()).toBe(60);
+});

@@ -1,0 +1,36 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { recordOrFindDecision } from '../../../functions/cli/commands/decide.ts';
+import { createRoutes } from '../../../functions/cli/ui/routes.ts';
+import { startUiServer } from '../../../functions/cli/ui/server.ts';
+import { bundleUi } from '../../../infra/bundle-ui.ts';
+import { createRedactor } from '../../../shared/redact/redactor.ts';
+import { localUser } from '../harness/approvals.ts';
+import { type Harness, repository } from '../harness/harness.ts';
+import { type UiClient, uiClient } from './client.ts';
+
+/** A secret that only the console's process knows. */
+export const shellSecret = 'CANARY-from-the-shell';
+
+/** Serves the console for an in-memory harness until the test ends. */
+export async function serveUi(harness: Harness): Promise<UiClient & { readonly url: string }> {
+  const assets = mkdtempSync(join(tmpdir(), 'lockkeeper-ui-'));
+  onTestFinished(() => rmSync(assets, { recursive: true }));
+  await bundleUi(assets);
+  const redactor = createRedactor();
+  redactor.register(shellSecret);
+  const routes = createRoutes({
+    read: (use) => use({ store: harness.world(), repository }),
+    async decide(verdict, digest) {
+      const { run } = await recordOrFindDecision(harness.world(), repository.id, digest, { verdict, person: localUser }, () => undefined);
+      await harness.quiet();
+      return harness.report(run.id);
+    },
+    flags: { sim: true, local: false, stateDir: '.lockkeeper' },
+  });
+  const { url, close } = await startUiServer({ routes, assets, redactor });
+  onTestFinished(close);
+  return { url, ...uiClient(url) };
+}
