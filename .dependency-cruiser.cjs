@@ -116,7 +116,8 @@ module.exports = {
     parser: 'swc',
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: '^(dist|cdk\\.out|coverage)/' },
+    // The swc parser is not set up for JSX.
+    exclude: { path: '^(dist|cdk\\.out|coverage)/|\\.tsx$' },
     enhancedResolveOptions: {
       extensions: ['.ts', '.js', '.mjs', '.json'],
       exportsFields: ['exports'],

@@ -215,6 +215,16 @@ export const commands = {
     examples: ['web'],
     load: async () => (await import('./commands/run.ts')).applyLineCommand('adopt'),
   },
+  ui: {
+    group: groups.inspect,
+    summary: 'Serve the web console on this machine',
+    details: 'Shows runs, approvals, drift and receipts with your own permissions.',
+    arguments: [{ field: 'driftFile', usage: '[file]', help: 'drift document or stream to open' }],
+    options: [flag('--port <number>', 'port on 127.0.0.1 (default: a free one)').argParser(parsePositiveInteger)],
+    examples: ['--sim', '--stack Lockkeeper', 'drift.json'],
+    access: 'read',
+    load: async () => (await import('./commands/ui.ts')).uiCommand,
+  },
   show: {
     group: groups.inspect,
     summary: 'Show the resources and open runs of a scope, or a saved plan',

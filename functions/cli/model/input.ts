@@ -54,6 +54,9 @@ export interface Invocation {
   /** The input file of `drift ingest`, or `-` for stdin. */
   readonly ingest?: string;
   readonly beside?: string;
+  /** The drift document or stream that `ui` opens. */
+  readonly driftFile?: string;
+  readonly port?: number;
   readonly engine?: Engine;
   readonly show?: readonly string[];
   readonly stream?: boolean;

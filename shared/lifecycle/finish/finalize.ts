@@ -177,10 +177,11 @@ async function recordReceiptAndEnd(
       : withCommit(head.history, run.commit, report.finishedAt);
   const path = scopePath(runAddress(run));
   const snapshot = ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
+  const author = run.triggeredBy === undefined ? {} : { triggeredBy: ports.redactor.mask(run.triggeredBy) };
   const stored = await storeReceipt(
     ports,
     { path, scope },
-    { ...report, fence: tenure.fence, ledger: snapshot, history, ...(head.tombstone ? { tombstone: head.tombstone } : {}) },
+    { ...report, ...author, fence: tenure.fence, ledger: snapshot, history, ...(head.tombstone ? { tombstone: head.tombstone } : {}) },
   );
   if (stored === 'lost') return endFencedOut(ports, run, 'another run');
   const key = receiptKey(path, run.id, run.round);
