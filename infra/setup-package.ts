@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { App, CliCredentialsStackSynthesizer, type IReusableStackSynthesizer } from 'aws-cdk-lib';
 import { awsTiming } from './constructs/timing.ts';
 import { LockkeeperStack } from './lockkeeper-stack.ts';
-import { placeholders, type SetupPackage, setupDescription } from './settings.ts';
+import { defaultStack, placeholders, type SetupPackage, setupDescription } from './settings.ts';
 
 interface AssetManifest {
   readonly files: Readonly<Record<string, { readonly source: { readonly path: string; readonly packaging: string } }>>;
@@ -22,7 +22,7 @@ export function synthesizeSetupPackage(directory: string): SetupPackage {
       context: { 'aws:cdk:disable-asset-staging': true },
       defaultStackSynthesizer: new CliCredentialsStackSynthesizer({ fileAssetsBucketName: codeBucket }) as IReusableStackSynthesizer,
     });
-    const { artifactId } = new LockkeeperStack(app, 'Lockkeeper', { ...settings, timing: awsTiming, code: { directory }, description: setupDescription });
+    const { artifactId } = new LockkeeperStack(app, defaultStack, { ...settings, timing: awsTiming, code: { directory }, description: setupDescription });
     const template = app.synth().getStackArtifact(artifactId).template as SetupPackage['template'];
     const { files } = JSON.parse(readFileSync(join(outdir, `${artifactId}.assets.json`), 'utf8')) as AssetManifest;
     const zipped = Object.entries(files).filter(([, { source }]) => source.packaging === 'zip');

@@ -106,6 +106,11 @@ const pullRequest = (text: string): number | false => text !== 'false' && (parse
 
 /** Converts a parser error to a one-sentence USAGE error with a spelling suggestion. */
 function usageError(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
+  // Commander's message would quote the secret.
+  if (error.code === 'commander.excessArguments' && findCommandName(argv) === 'secrets') {
+    const hint = 'Run `lockkeeper secrets list` or `lockkeeper secrets set <name>`. The value is read from a prompt or stdin.';
+    return new LockkeeperError({ code: 'USAGE', message: 'Unexpected arguments for secrets.', hint });
+  }
   if (error.code === 'commander.help') {
     return new LockkeeperError({
       code: 'USAGE',

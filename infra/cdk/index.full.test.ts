@@ -1,10 +1,11 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { App, Stack } from 'aws-cdk-lib';
+import { App, CliCredentialsStackSynthesizer, type IStackSynthesizer, Stack } from 'aws-cdk-lib';
 import { Match, Template } from 'aws-cdk-lib/assertions';
-import { SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
+import { type IVpc, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { afterAll, expect, it, vi } from 'vitest';
+import { renderTemplate } from '../../functions/cli/setup/deploy/package.ts';
 import { summarize } from '../../functions/cli/setup/deploy/summary.ts';
 import { entries } from '../bundle.ts';
 import { awsTiming } from '../constructs/timing.ts';
@@ -26,11 +27,23 @@ const props = { repositories: ['acme/storefront', 'tools/*'], adapters: 'adapter
 const createApp = (): App => new App({ outdir: mkdtempSync(join(folder, 'out-')), analyticsReporting: false, builtinCloudFormationValidation: false });
 const packaged = synthesizeSetupPackage(folder);
 
-it('keeps the released logical ids with cdk deploy, setup and the public stack', () => {
+it('keeps the released logical ids with cdk deploy and setup', () => {
   const ids = Object.keys(synthesizeTemplate({ timing: awsTiming }).Resources);
   expect(ids).toEqual(expect.arrayContaining(releasedIds));
   expect(Object.keys(packaged.template.Resources)).toEqual(ids);
-  expect(Object.keys(Template.fromStack(new LockkeeperStack(createApp(), 'Another', props)).toJSON()['Resources'])).toEqual(ids);
+});
+
+it.each(['Lockkeeper-Staging', 'ReleaseEvents'])('gives %s the same resources with setup and with the public stack', (stack) => {
+  const synthesizer = new CliCredentialsStackSynthesizer({ fileAssetsBucketName: 'code' }) as IStackSynthesizer;
+  const own = new LockkeeperStack(createApp(), stack, {
+    ...props,
+    synthesizer,
+    repositories: ['a/b'],
+    githubUrl: 'https://github.com',
+    secretsPrefix: 'other',
+  });
+  const { body } = renderTemplate(packaged, { stack, codeBucket: 'code', githubApiUrl: 'https://api.github.com', secretsPrefix: 'other' });
+  expect(JSON.parse(body.replaceAll('{"Ref":"Repositories"}', '"a/b"')).Resources).toEqual(Template.fromStack(own).toJSON()['Resources']);
 });
 
 it('packages a template that needs no bootstrap and has the documented cost', () => {
@@ -41,7 +54,7 @@ it('packages a template that needs no bootstrap and has the documented cost', ()
 
 it('applies every prop inside a stack of the user’s own', () => {
   const stack = new Stack(createApp(), 'Platform');
-  const lockkeeper = new Lockkeeper(stack, 'Releases', { ...props, githubUrl: 'https://git.example.com', toolJobs: { vpc: new Vpc(stack, 'Vpc') } });
+  const lockkeeper = new Lockkeeper(stack, 'Releases', { ...props, githubUrl: 'https://git.example.com', toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc } });
   const template = Template.fromStack(stack);
   const functionsWith = (Variables: object): string[] =>
     Object.keys(template.findResources('AWS::Lambda::Function', { Properties: { Environment: { Variables } } }));
@@ -62,7 +75,7 @@ it.each<[string, (stack: Stack) => Partial<LockkeeperProps>]>([
   ['repositories=', () => ({ repositories: [] })],
   ['secretsPrefix=', () => ({ secretsPrefix: 'a/b' })],
   ['HTTPS', () => ({ githubUrl: 'git.example.com' })],
-  ['private subnets', (stack) => ({ toolJobs: { vpc: new Vpc(stack, 'Vpc'), subnets: { subnetType: SubnetType.PUBLIC } } })],
+  ['private subnets', (stack) => ({ toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc, subnets: { subnetType: SubnetType.PUBLIC } } })],
 ])('refuses an invalid prop: %s', (message, invalid) => {
   const stack = new Stack(createApp(), 'Platform');
   expect(() => new Lockkeeper(stack, 'Releases', { ...props, ...invalid(stack) })).toThrow(message);

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
+import { parseCommandLine } from '../command-line.ts';
 import { createSecretStore } from '../secrets/secret-store.ts';
 import { storePlanSecrets } from '../setup/plan-secrets.ts';
 import { memoryStore, testSession } from '../setup/session.fixture.ts';
@@ -31,6 +32,10 @@ describe('secrets set', () => {
 
   it.each(['sealing-key', '../KEY', 'a/b/KEY', 'KEY=canary', 'production/KEY', ''])('refuses the name "%s" with --env preview', async (secretName) => {
     await expect(set({}, { secretName, env: 'preview' })).rejects.toMatchObject(withoutValue);
+  });
+
+  it('does not echo a value passed as an argument', () => {
+    expect(() => parseCommandLine(['secrets', 'set', 'KEY', 'canary'], '')).toThrow(expect.objectContaining(withoutValue));
   });
 
   it('refuses binary input', async () => {

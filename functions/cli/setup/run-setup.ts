@@ -59,7 +59,7 @@ async function configure(session: SetupSession, { probes, secrets }: Account, in
   await connectSlack(session, store, probes, String(installed.outputs['SlackInteractionsUrl']));
   const planSecrets = await storePlanSecrets(session, store);
   stopIfInterrupted(session);
-  session.reporter.progress.show('Running doctor');
+  session.reporter.note('Running doctor.');
   const findings = await runChecks(probes, { stack, version, code: localCodeHash(), now: Date.now() }, redactor.mask);
   // Doctor does not read the plans, and the listing it uses can lag behind new secrets by minutes.
   return findings.map((finding) => (finding.check === planSecrets.check ? planSecrets : finding));

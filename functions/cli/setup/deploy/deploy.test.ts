@@ -11,7 +11,7 @@ const packaged: SetupPackage = {
   template: { Resources: { Key: { Type: 'AWS::SecretsManager::Secret', Properties: { Name: `${placeholders.secretsPrefix}/sealing-key` } } } },
   assets: { 'a.zip': 'schedule' },
 };
-const { hash } = renderTemplate(packaged, { secretsPrefix: 'lockkeeper', githubApiUrl: 'https://api.github.com', codeBucket: 'code' });
+const { hash } = renderTemplate(packaged, { stack: 'Lockkeeper', secretsPrefix: 'lockkeeper', githubApiUrl: 'https://api.github.com', codeBucket: 'code' });
 const create = { yes: true, repositories: 'acme/*' };
 
 const stack = (status: string, outputs = {}, description = setupDescription): StackDescription => ({

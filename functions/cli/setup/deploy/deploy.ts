@@ -28,7 +28,7 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   const current = found?.status === 'ROLLBACK_COMPLETE' ? undefined : found;
   if (current) checkUpdatable(session, current);
   const settings = current ? updatedSettings(session, settingsOf(current)) : await initialSettings(session, account.probes);
-  const template = renderTemplate(packaged, { ...settings, codeBucket: account.bucket.name }, session.functionVariables);
+  const template = renderTemplate(packaged, { ...settings, stack: session.stack, codeBucket: account.bucket.name }, session.functionVariables);
   if (current?.outputs['TemplateHash'] === template.hash && isDeepStrictEqual(settings.parameters, current.parameters)) {
     session.reporter.note(`${session.stack} is up to date.`);
     return { action: 'none', installed: current };

@@ -43,14 +43,15 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
       hint: 'Run `lockkeeper setup --sim` alone.',
     });
   return withMinistack(context, async (endpoint) => {
-    // A new repository id keeps a long-running MiniStack from confusing this trial with an earlier one.
-    const sim = await startSim({ state: JSON.parse(JSON.stringify(demoSeed()).replaceAll(String(demo.repositoryId), String(randomInt(1e8, 1e9)))) });
+    const id = String(randomInt(1e7, 1e8));
+    const plan = withTrialId(samplePlan, id);
+    const sim = await startSim({ state: JSON.parse(withTrialId(JSON.stringify(demoSeed()), id)) });
     try {
       const session = trialSession(input, context, sim, endpoint);
       const result = await runSetup(session, { endpoint, region, credentials });
       if (!result.outputs || result.problem) return result;
-      context.reporter.note(`Opening a pull request with this plan:\n\n${samplePlan}`);
-      const receipt = await releasePullRequest(session, sim, result.outputs, samplePlan);
+      context.reporter.note(`Opening a pull request with this plan:\n\n${plan}`);
+      const receipt = await releasePullRequest(session, sim, result.outputs, plan);
       if (receipt.status !== 'complete') throw setupFailed(`The sample run ended as ${receipt.status}. ${receipt.problem?.message ?? ''}`);
       const next = 'That is the receipt of the simulated pull request. To install in your AWS account, run `lockkeeper setup`.\n';
       return { exit: 0, document: { ...result.document, receipt }, text: (screen) => [result.text(screen), renderTerminal(receipt, screen), next].join('\n') };
@@ -59,6 +60,10 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
     }
   });
 }
+
+/** Each trial has its own repository and projects, because a long-running MiniStack still holds the claims of earlier trials. */
+const withTrialId = (text: string, id: string): string =>
+  text.replaceAll(String(demo.repositoryId), id).replaceAll(demo.neonProject, `calm-river-${id}`).replaceAll(demo.vercelProject, `prj_${id}`);
 
 function trialSession(input: SetupInput, context: Context, { urls }: Sim, endpoint: string): SetupSession {
   const needed = secretsOfPlan(readPlan(Buffer.from(samplePlan), defaultPlanPath, registry).plan as Plan);
