@@ -102,7 +102,7 @@ async function putLine(
 ): Promise<void> {
   const key = lineKey(run.id, spec.id);
   const { round } = run;
-  const scope = phase === 'applying' && appliesPlan(run.kind) ? { scope: runScope(run) } : {};
+  const scope = phase === 'applying' && appliesPlan(run.kind) && !run.gated ? { scope: runScope(run) } : {};
   if (!known) {
     await write(ports, key, { put: { format: 1, run: run.id, spec, round, phase, attempt: 0, until: 0, ttl, ...scope } }, absent);
     return;
