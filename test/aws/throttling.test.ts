@@ -71,7 +71,7 @@ test('a 1,000-line run completes against a table that throttles at the partition
   harness.pull(
     7,
     'one',
-    linesOf('large', 1000).map((line) => ({ adapter: 'harness', op: 'item', ...line })),
+    linesOf('large', 1000).map((line) => ({ adapter: 'bench', op: 'item', ...line })),
   );
   const id = await harness.event('opened', 7, 'one');
 

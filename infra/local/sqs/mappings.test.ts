@@ -138,5 +138,5 @@ test('stop gives up an invocation that does not end', async () => {
   await sendTo(own, 'Jobs', 'stuck');
   await began.promise;
   await own.stop();
-  expect(errors).toEqual(['Error: the stack has stopped']);
+  expect(errors).toEqual(['Error: the local emulator has stopped']);
 });

@@ -9,7 +9,7 @@ import { fairQueue } from '../../support/ports/fair-queue.ts';
 /** The slowdown allowed with fair queues while another repository floods them. */
 const factor = 2;
 
-const plan = (name: string, lines: number): string => planOf(linesOf(name, lines).map((line) => ({ adapter: 'harness', op: 'item', ...line })));
+const plan = (name: string, lines: number): string => planOf(linesOf(name, lines).map((line) => ({ adapter: 'bench', op: 'item', ...line })));
 
 const floods = '9001';
 
