@@ -15,6 +15,7 @@ function captureConsole(terminal: boolean, colour = true) {
   });
   const redactor = createRedactor();
   redactor.register(secret);
+  redactor.register('Key-that-starts-like-an-escape-ends');
   return { said: output, console: createConsole({ stdout: way('stdout'), stderr: way('stderr'), redactor, colour }) };
 }
 
@@ -28,6 +29,13 @@ it('masks secrets, even across writes (R1.13)', () => {
   console.end();
   expect(output.stdout).toBe('a [REDACTED] b');
   expect(output.stderr).toBe('note [REDACTED]\nerror [REDACTED]\nstep [REDACTED]\n');
+});
+
+it('clears the progress line at once, even if a secret starts with the last character of the escape sequence', () => {
+  const { said: output, console } = captureConsole(true);
+  console.progress.show('Applying');
+  console.progress.clear();
+  expect(output.stderr).toBe('\r\u001b[2KApplying\r\u001b[2K');
 });
 
 it('writes masked, valid JSON', () => {

@@ -43,7 +43,8 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
   const out = maskStream(redactor, (text) => void stdout.write(text));
   const err = maskStream(redactor, (text) => void stderr.write(text));
   const progress = createProgress(
-    (text) => err.write(text),
+    // Not through `err`, which would hold back the end of an escape sequence that could be the start of a secret.
+    (text) => void stderr.write(maskUrlPasswords(redactor.mask(text))),
     stderr.isTTY === true,
     () => stderr.columns ?? defaultWidth,
   );
