@@ -22,11 +22,12 @@ import { sqsQueues } from '../../shared/platform/aws/sqs-queues.ts';
 import { stepFunctions } from '../../shared/platform/aws/state-machine.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
-import { commandSource } from '../../shared/platform/secrets/command-source.ts';
+import { apiSource } from '../../shared/platform/secrets/api/source.ts';
 import { environmentSource } from '../../shared/platform/secrets/environment-source.ts';
 import { type Keys, readKeys } from '../../shared/platform/secrets/keys.ts';
+import { localStores } from '../../shared/platform/secrets/local-stores.ts';
 import { parameterSource } from '../../shared/platform/secrets/parameter-store.ts';
-import { localOnlyReason, routeByScheme } from '../../shared/platform/secrets/secret-router.ts';
+import { routeByScheme } from '../../shared/platform/secrets/secret-router.ts';
 import { anySecretSource, secretsManagerSource } from '../../shared/platform/secrets/secrets-manager.ts';
 import { simulatedSource } from '../../shared/platform/secrets/simulated-source.ts';
 import type { BasePorts, Ports, WorkerPorts } from '../../shared/runtime/ports.ts';
@@ -101,7 +102,7 @@ export async function createControllerPorts(environment: Environment, logging?: 
   };
 }
 
-/** An installation reads secrets from AWS. Local runs use environment variables and CLI tools. Simulations use fake values. */
+/** An installation reads secrets from AWS and the stores' APIs. Local runs use environment variables and CLI tools. Simulations use fake values. */
 function createSecretSource(environment: Environment, { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>): SecretSource {
   const where = environment['SECRETS_SOURCE'];
   if (where === 'simulated') return simulatedSource;
@@ -109,11 +110,12 @@ function createSecretSource(environment: Environment, { redactor, timing }: Pick
   // In local runs these clients call the emulator, which serves both schemes from its state file.
   const aws = { 'aws-sm': anySecretSource(secretsManager(environment), prefix), ssm: parameterSource(parameterStore(environment), prefix) };
   if (where !== 'environment') {
-    const refused = { doppler: localOnlyReason('doppler', prefix), op: localOnlyReason('op', prefix) };
-    return routeByScheme({ env: secretsManagerSource(secretsManager(environment), prefix), ...aws, ...refused });
+    const env = secretsManagerSource(secretsManager(environment), prefix);
+    const api = apiSource({ settings: env, redactor, timeoutMs: Math.min(10_000, timing.functionTimeout / 4) });
+    return routeByScheme({ env, ...aws, doppler: api, op: api, vault: api, 'gcp-sm': api });
   }
   const commands = { environment, redactor, timeoutMs: Math.min(30_000, timing.functionTimeout / 2) };
-  return routeByScheme({ env: environmentSource(environment), ...aws, doppler: commandSource('doppler', commands), op: commandSource('op', commands) });
+  return routeByScheme({ env: environmentSource(environment), ...aws, ...localStores(commands) });
 }
 
 const keys = new Map<string, Promise<Keys>>();

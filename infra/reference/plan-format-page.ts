@@ -133,8 +133,10 @@ const sources: Readonly<Record<Scheme, { readonly terminal: string; readonly dep
     deployed: 'Secrets Manager, by name or ARN; `#KEY` selects a JSON property',
   },
   ssm: { terminal: 'the state folder’s `secrets.json`', deployed: 'Parameter Store, decrypted' },
-  doppler: { terminal: 'the Doppler CLI', deployed: 'refused' },
-  op: { terminal: 'the 1Password CLI', deployed: 'refused' },
+  doppler: { terminal: 'the Doppler CLI', deployed: 'the Doppler API' },
+  op: { terminal: 'the 1Password CLI', deployed: 'a 1Password Connect server' },
+  vault: { terminal: 'the Vault API, KV version 1 or 2', deployed: 'the same' },
+  'gcp-sm': { terminal: 'the gcloud CLI', deployed: 'the Google Secret Manager API' },
 };
 
 const secretSources = table(

@@ -182,7 +182,7 @@ const values: readonly BadPlan[] = [
   ['has an extra key next to keep', withValue('A: { keep: true, secret: [a] }'), 'PLAN_INVALID', 13, 24, '`secret` cannot be combined with `keep`'],
   ['keeps with yes', withValue('A: { keep: yes }'), 'PLAN_INVALID', 13, 18, 'write `{ keep: true }`'],
   ['keeps with false', withValue('A: { keep: false }'), 'PLAN_INVALID', 13, 18, 'not `false`'],
-  ['names a secret with an unknown scheme', withValue('A: { secret: vault://x }'), 'PLAN_INVALID', 13, 20, 'no secret source `vault://`'],
+  ['names a secret with an unknown scheme', withValue('A: { secret: keychain://x }'), 'PLAN_INVALID', 13, 20, 'no secret source `keychain://`'],
   ['names a secret of another scheme in another form', withValue('A: { secret: op://v }'), 'PLAN_INVALID', 13, 20, 'write `op://vault/item/field`'],
   ['names a variable that cannot be one', withValue('A: { secret: "env://A B" }'), 'PLAN_INVALID', 13, 20, 'write `env://NAME`'],
   ['names a secret without a scheme', withValue('A: { secret: STRIPE_KEY }'), 'PLAN_INVALID', 13, 20, 'write `{ secret: env://NAME }`'],

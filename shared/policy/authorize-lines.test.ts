@@ -23,7 +23,7 @@ describe('secrets', () => {
     expect(denied(policyOf(), { secrets: ['env://A', 'env://_b2'] })).toEqual([]);
   });
 
-  it.each(['env://preview/KEY', 'env://../preview/KEY', 'env://', 'env://2A', 'vault://a/b', 'A'])('reject the invalid address %s', (reference) => {
+  it.each(['env://preview/KEY', 'env://../preview/KEY', 'env://', 'env://2A', 'keychain://a/b', 'A'])('reject the invalid address %s', (reference) => {
     expect(denied(policyOf(), { secrets: [reference] })).toEqual([expect.stringMatching(/^line `web`: .*env:\/\/NAME/)]);
     expect(denied(inProduction({ secrets: ['env://*'] }), { secrets: [reference] })).toHaveLength(1);
   });

@@ -21,7 +21,7 @@ describe('an invalid reference', () => {
     'env://A B',
     'env://A/B',
     'vault://a/b',
-    'gcp-sm://project/secret',
+    'gcp-sm://project',
     'doppler://only/two',
     'doppler://a/b/c/d',
     'doppler://a/--config/c',
@@ -37,9 +37,9 @@ describe('an invalid reference', () => {
   });
 
   test('lists the supported sources and quotes only the scheme', () => {
-    const told = describeInvalidReference('vault://hush/hush');
+    const told = describeInvalidReference('keychain://hush/hush');
     expect(told).toMatch(
-      /no secret source `vault:\/\/`.*env:\/\/NAME.*aws-sm:\/\/id#KEY.*ssm:\/\/name.*local runs also support `doppler:\/\/project\/config\/NAME` and `op:\/\/vault\/item\/field`/,
+      /no secret source `keychain:\/\/`.*env:\/\/NAME.*aws-sm:\/\/id#KEY.*ssm:\/\/name.*`doppler:\/\/project\/config\/NAME`, `op:\/\/vault\/item\/field`/,
     );
     expect([told, describeInvalidReference('hush'), describeInvalidReference('doppler://hush')].join()).not.toContain('hush');
   });

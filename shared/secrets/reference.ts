@@ -7,23 +7,29 @@ export type SecretReference =
   | { readonly scheme: 'aws-sm'; readonly id: string; readonly key?: string }
   | { readonly scheme: 'ssm'; readonly name: string }
   | { readonly scheme: 'doppler'; readonly project: string; readonly config: string; readonly name: string }
+  | { readonly scheme: 'vault'; readonly path: string; readonly key: string }
+  | { readonly scheme: 'gcp-sm'; readonly project: string; readonly name: string; readonly version: string }
   /** The 1Password CLI takes the full address. */
   | { readonly scheme: 'op'; readonly address: string };
 
 export type Scheme = SecretReference['scheme'];
+export type ReferenceTo<S extends Scheme> = Extract<SecretReference, { scheme: S }>;
 
-/** Each scheme's syntax and availability. `terminal` means local runs only. */
-export const schemes: Readonly<Record<Scheme, { readonly form: string; readonly where: 'everywhere' | 'terminal'; readonly rest: RegExp }>> = {
-  env: { form: 'env://NAME', where: 'everywhere', rest: /^[A-Za-z_][A-Za-z0-9_]*$/ },
-  'aws-sm': { form: 'aws-sm://id#KEY', where: 'everywhere', rest: /^[\w/+=.@!:-]+(?:#[^#\s]+)?$/ },
-  ssm: { form: 'ssm://name', where: 'everywhere', rest: /^[\w/.:-]+$/ },
-  doppler: { form: 'doppler://project/config/NAME', where: 'terminal', rest: /^[\w.-]+\/[\w.-]+\/[\w.-]+$/ },
-  op: { form: 'op://vault/item/field', where: 'terminal', rest: /^[^/\p{Cc}]+\/[^/\p{Cc}]+\/[^/\p{Cc}]+(?:\/[^/\p{Cc}]+)?$/u },
+/** Each scheme's syntax. Vault and Google addresses become URL paths, so they exclude dot segments and escapes. */
+export const schemes: Readonly<Record<Scheme, { readonly form: string; readonly rest: RegExp }>> = {
+  env: { form: 'env://NAME', rest: /^[A-Za-z_][A-Za-z0-9_]*$/ },
+  'aws-sm': { form: 'aws-sm://id#KEY', rest: /^[\w/+=.@!:-]+(?:#[^#\s]+)?$/ },
+  ssm: { form: 'ssm://name', rest: /^[\w/.:-]+$/ },
+  doppler: { form: 'doppler://project/config/NAME', rest: /^[\w.-]+\/[\w.-]+\/[\w.-]+$/ },
+  op: { form: 'op://vault/item/field', rest: /^[^/\p{Cc}]+\/[^/\p{Cc}]+\/[^/\p{Cc}]+(?:\/[^/\p{Cc}]+)?$/u },
+  vault: { form: 'vault://mount/path#KEY', rest: /^\w[\w.@+=-]*(?:\/(?!\.\.?[/#])[\w.@+=:-]+)+#[^#\s]+$/ },
+  'gcp-sm': { form: 'gcp-sm://project/secret[/version]', rest: /^\w[\w.:-]*\/[\w-]+(?:\/[\w-]+)?$/ },
 };
 
 const isScheme = (text: string): text is Scheme => Object.hasOwn(schemes, text);
-const formsFor = (where: 'everywhere' | 'terminal') => Object.values(schemes).flatMap((scheme) => (scheme.where === where ? [quoted(scheme.form)] : []));
-const supportedForms = `${formsFor('everywhere').join(', ')}; local runs also support ${formsFor('terminal').join(' and ')}`;
+const supportedForms = Object.values(schemes)
+  .map(({ form }) => quoted(form))
+  .join(', ');
 
 /**
  * Returns undefined for an invalid address ({@link describeInvalidReference} explains why). Segments may not start with `-`, because a
@@ -49,6 +55,14 @@ function referenceOf(scheme: Scheme, rest: string, address: string): SecretRefer
     case 'doppler': {
       const [project = '', config = '', name = ''] = rest.split('/');
       return { scheme, project, config, name };
+    }
+    case 'vault': {
+      const [path = '', key = ''] = rest.split('#');
+      return { scheme, path, key };
+    }
+    case 'gcp-sm': {
+      const [project = '', name = '', version = 'latest'] = rest.split('/');
+      return { scheme, project, name, version };
     }
     case 'op':
       return { scheme, address };

@@ -7,6 +7,7 @@ import { defaultPlanPath, planSpellings } from '../../../shared/plan/plan-path.t
 import { environmentPolicy, policyOf } from '../../../shared/policy/policy.ts';
 import { credentialsOf } from '../../../shared/runtime/line-call.ts';
 import { parseReference } from '../../../shared/secrets/reference.ts';
+import { storeSettings } from '../../../shared/secrets/store-settings.ts';
 import { readPlanFile } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
 import { placeholderRelease } from '../commands/validate.ts';
@@ -41,7 +42,7 @@ export function readNeededSecrets({ plan, env }: Pick<Selector, 'plan' | 'env'>,
   return new Map(needed.filter(([name]) => env === undefined || name.startsWith(`${env}/`)));
 }
 
-/** Lists provider credentials, their read-only counterparts, and the `env://` secrets of lines and tool jobs. */
+/** Lists provider credentials, their read-only counterparts, and the `env://` secrets and store settings of lines and tool jobs. */
 export function secretsOfPlan(plan: Plan, policy: Policy = policyOf()): NeededSecrets {
   const needed = new Map<string, string | undefined>();
   for (const environment of plan.environments) {
@@ -50,6 +51,7 @@ export function secretsOfPlan(plan: Plan, policy: Policy = policyOf()): NeededSe
     for (const address of [...lines.flatMap((line) => line.secrets), ...Object.values(stacks?.secrets ?? {})]) {
       const reference = parseReference(address);
       if (reference?.scheme === 'env') needed.set(`${environment}/${reference.name}`, undefined);
+      for (const name of (reference && storeSettings[reference.scheme]) ?? []) needed.set(`${environment}/${name}`, undefined);
     }
     const credentials = lines.flatMap((line) => {
       const op = registry.find(line.adapter, line.op);

@@ -22,7 +22,7 @@ function install(name: string, body: string, mode = 0o755): void {
   chmodSync(file, mode);
 }
 
-function source(scheme: 'doppler' | 'op', more: Record<string, string> = {}, timeoutMs = 600_000) {
+function source(scheme: 'doppler' | 'op' | 'gcp-sm', more: Record<string, string> = {}, timeoutMs = 600_000) {
   const redactor = createRedactor();
   redactor.registerEnvironment(more);
   return commandSource(scheme, { environment: { PATH: folder, HOME: folder, ...more }, timeoutMs, redactor });
@@ -100,5 +100,13 @@ describe('a failing secret CLI', () => {
   ])('is reported when it %s', async (_what, body, words) => {
     install('doppler', body);
     expect(await why(source('doppler').resolve('preview', doppler))).toMatch(words);
+  });
+});
+
+test('decodes the gcloud payload and keeps its trailing newline', async () => {
+  install('gcloud', String.raw`console.log(JSON.stringify({ payload: { data: btoa(process.argv.slice(2).join(' ') + '\n') } }))`);
+  expect(await source('gcp-sm').resolve('preview', { scheme: 'gcp-sm', project: 'shop', name: 'db', version: '2' })).toEqual({
+    found: true,
+    value: 'secrets versions access 2 --secret=db --project=shop --format=json --quiet\n',
   });
 });

@@ -2,6 +2,8 @@ import type { Redactor } from '../../redact/redactor.ts';
 import type { Scheme, SecretReference } from '../../secrets/reference.ts';
 import type { Resolution, SecretSource } from '../../secrets/source.ts';
 import type { Environment } from '../aws/aws-clients.ts';
+import { parseJson } from './api/session.ts';
+import { gcpPayload } from './gcp-payload.ts';
 import { type CommandOutcome, runCommand } from './run-command.ts';
 
 export interface CommandSourceOptions {
@@ -17,6 +19,7 @@ interface SecretCli {
   readonly install: string;
   readonly variables: string;
   args(reference: SecretReference): readonly string[] | undefined;
+  decode?(output: Buffer): string | undefined;
 }
 
 const secretClis: Readonly<Partial<Record<Scheme, SecretCli>>> = {
@@ -26,6 +29,16 @@ const secretClis: Readonly<Partial<Record<Scheme, SecretCli>>> = {
     variables: 'DOPPLER_',
     args: (reference) =>
       reference.scheme === 'doppler' ? ['secrets', 'get', reference.name, '--plain', '--project', reference.project, '--config', reference.config] : undefined,
+  },
+  'gcp-sm': {
+    program: 'gcloud',
+    install: 'https://cloud.google.com/sdk/docs/install',
+    variables: 'CLOUDSDK_',
+    args: (reference) =>
+      reference.scheme === 'gcp-sm'
+        ? ['secrets', 'versions', 'access', reference.version, `--secret=${reference.name}`, `--project=${reference.project}`, '--format=json', '--quiet']
+        : undefined,
+    decode: (output) => parseJson(output.toString('utf8'), gcpPayload)?.text,
   },
   op: {
     program: 'op',
@@ -40,11 +53,11 @@ const inheritedVariables =
   /^(PATH|HOME|USER|LOGNAME|TMPDIR|LANG|LC_ALL|XDG_\w+|DBUS_SESSION_BUS_ADDRESS|DISPLAY|WAYLAND_DISPLAY|SSL_CERT_\w+|(https?|no|all)_proxy)$/i;
 
 /**
- * Resolves `doppler://` and `op://` with the locally installed CLIs, without a shell. After one timeout, later lookups fail immediately,
+ * Resolves `doppler://`, `op://` and `gcp-sm://` with the locally installed CLIs, without a shell. After one timeout, later lookups fail immediately,
  * because the CLI is probably waiting for a sign-in.
  */
-export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOptions): SecretSource {
-  const { program, install, variables, args } = secretClis[scheme] as SecretCli;
+export function commandSource(scheme: 'doppler' | 'op' | 'gcp-sm', options: CommandSourceOptions): SecretSource {
+  const { program, install, variables, args, decode = textOf } = secretClis[scheme] as SecretCli;
   const childVariables = Object.entries(options.environment).filter(([name]) => inheritedVariables.test(name) || name.startsWith(variables));
   let hung = false;
 
@@ -67,7 +80,8 @@ export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOp
 
   /** Treats stdout and the CLI's session variables as secrets before masking stderr. */
   function redactedStderr({ bytes, stderr }: Extract<CommandOutcome, { end: 'failed' }>): string {
-    for (const [name, value] of childVariables) if (/^(OP|DOPPLER)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name)) options.redactor.register(value ?? '', name);
+    for (const [name, value] of childVariables)
+      if (/^(OP|DOPPLER|CLOUDSDK)_\w*(SESSION|TOKEN|SECRET|KEY|PASS)/.test(name)) options.redactor.register(value ?? '', name);
     options.redactor.register(bytes.toString('utf8').trim(), `output of ${program}`);
     const flat = options.redactor.mask(stderr).replace(/\s+/g, ' ').trim();
     return flat === '' ? '' : `: ${flat.slice(0, 300)}`;
@@ -80,7 +94,7 @@ export function commandSource(scheme: 'doppler' | 'op', options: CommandSourceOp
     const ended = await runCommand({ program, args: given, environment: Object.fromEntries(childVariables), timeoutMs: options.timeoutMs });
     if (ended.end === 'timed-out') hung = true;
     if (ended.end !== 'output') return { found: false, why: describeFailure(ended) };
-    const value = textOf(ended.bytes);
+    const value = decode(ended.bytes);
     if (value === undefined) return { found: false, why: `the output of ${program} is not UTF-8 text` };
     return value === '' ? { found: false, why: describeFailure(ended) } : { found: true, value };
   }

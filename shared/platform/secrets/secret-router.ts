@@ -1,15 +1,14 @@
 import type { Scheme } from '../../secrets/reference.ts';
 import type { SecretSource } from '../../secrets/source.ts';
+import { storeSettingIn } from '../../secrets/store-settings.ts';
 
-/** Routes each secret reference to the source for its scheme. A string instead of a source explains why the scheme is unsupported. */
-export function routeByScheme(sources: Readonly<Record<Scheme, SecretSource | string>>): SecretSource {
+/** Routes each reference to the source for its scheme. Refuses the stores' own settings, with which a plan could bypass the policy. */
+export function routeByScheme(sources: Readonly<Record<Scheme, SecretSource>>): SecretSource {
   return {
     async resolve(environment, reference) {
-      const source = sources[reference.scheme];
-      return typeof source === 'string' ? { found: false, why: source } : source.resolve(environment, reference);
+      const setting = storeSettingIn(reference);
+      if (setting) return { found: false, why: `${setting} is reserved for access to a secret store, so no plan can read it` };
+      return sources[reference.scheme].resolve(environment, reference);
     },
   };
 }
-
-export const localOnlyReason = (scheme: Scheme, prefix: string): string =>
-  `${scheme}:// works only in local runs; in a deployed installation use env://NAME (the secret ${prefix}/<environment>/NAME), aws-sm:// or ssm://`;

@@ -30,8 +30,8 @@ const variableGlob = patternString(
 );
 
 const secretGlob = patternString(
-  /^(?:env:\/\/[A-Za-z_*][A-Za-z0-9_*]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
-  'expected an `env://`, `aws-sm://`, `ssm://`, `doppler://` or `op://` address, as in `env://STRIPE_*`; `*` is a wildcard',
+  /^(?:env:\/\/[A-Za-z_*][A-Za-z0-9_*]*|(?:aws-sm|ssm|doppler|op|vault|gcp-sm):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
+  'expected an `env://`, `aws-sm://`, `ssm://`, `doppler://`, `op://`, `vault://` or `gcp-sm://` address, as in `env://STRIPE_*`; `*` is a wildcard',
   'env://STRIPE_*',
 );
 

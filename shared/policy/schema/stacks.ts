@@ -8,7 +8,7 @@ export const defaultTimeLimit = '1h';
 const maxTimeLimit = '7h';
 
 const secretAddress = patternString(
-  /^(?:env:\/\/[A-Za-z_][A-Za-z0-9_]*|(?:aws-sm|ssm|doppler|op):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
+  /^(?:env:\/\/[A-Za-z_][A-Za-z0-9_]*|(?:aws-sm|ssm|doppler|op|vault|gcp-sm):\/\/[^\s\p{Cc}](?:[^\p{Cc}]*[^\s\p{Cc}])?)$/u,
   'expected a secret address, as in `env://STATE_PASSWORD`',
   'env://STATE_PASSWORD',
 );

@@ -131,6 +131,7 @@ const maxDeliveries = 20_000;
 
 const nameOf = (reference: SecretReference): string => {
   if (reference.scheme === 'aws-sm') return reference.key === undefined ? reference.id : `${reference.id}#${reference.key}`;
+  if (reference.scheme === 'vault') return `${reference.path}#${reference.key}`;
   return reference.scheme === 'op' ? reference.address.slice('op://'.length) : reference.name;
 };
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Vault } from '../../../../../infra/local/secrets/vault.ts';
-import { commandSource } from '../../../../../shared/platform/secrets/command-source.ts';
 import { environmentSource } from '../../../../../shared/platform/secrets/environment-source.ts';
+import { localStores } from '../../../../../shared/platform/secrets/local-stores.ts';
 import { routeByScheme } from '../../../../../shared/platform/secrets/secret-router.ts';
 import type { WorkerPorts } from '../../../../../shared/runtime/ports.ts';
 import { encryptionKey, fingerprintKey } from '../../../../../shared/secrets/keys.ts';
@@ -32,7 +32,6 @@ export function localSecretSource(
     env: environmentSource(environment),
     'aws-sm': stored,
     ssm: stored,
-    doppler: commandSource('doppler', commands),
-    op: commandSource('op', commands),
+    ...localStores(commands),
   });
 }

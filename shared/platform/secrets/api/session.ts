@@ -1,0 +1,26 @@
+import type { z } from 'zod';
+
+/** The message is a clause for `Resolution.why`. It never quotes a response or a setting's value. */
+export class LookupFailed extends Error {}
+
+/** What a store's client can use during one lookup. Methods throw LookupFailed. */
+export interface Session {
+  /** Reads a required setting and registers it with the redactor. */
+  credential(name: string): Promise<string>;
+  /** Reads a required server URL, without a trailing slash. */
+  server(name: string): Promise<string>;
+  optional(name: string): Promise<string | undefined>;
+  /** Registers a derived credential with the redactor and returns it. */
+  protect(value: string): string;
+  json<T>(url: string, schema: z.ZodType<T>, request: RequestInit): Promise<T>;
+  now(): number;
+}
+
+/** Discards parser errors, which could quote a secret. */
+export function parseJson<T>(text: string, schema: z.ZodType<T>): T | undefined {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}

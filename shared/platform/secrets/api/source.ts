@@ -1,0 +1,78 @@
+import type { Redactor } from '../../../redact/redactor.ts';
+import type { SecretReference } from '../../../secrets/reference.ts';
+import type { Resolution, SecretSource } from '../../../secrets/source.ts';
+import { systemClock } from '../../clock.ts';
+import { readDoppler } from './doppler.ts';
+import { readGcp } from './gcp.ts';
+import { readOnePassword } from './one-password.ts';
+import { requestJson } from './request.ts';
+import { LookupFailed, type Session } from './session.ts';
+import { readVault } from './vault.ts';
+
+export interface ApiSourceOptions {
+  /** Resolves the stores' addresses and credentials as `env://` references. */
+  readonly settings: SecretSource;
+  readonly redactor: Pick<Redactor, 'register'>;
+  /** Limit for all requests of one lookup. */
+  readonly timeoutMs: number;
+}
+
+/** Reads external stores through their APIs. After a timeout, later lookups in that store fail at once, so that the step ends in time. */
+export function apiSource(options: ApiSourceOptions): SecretSource {
+  const timedOut = new Set<string>();
+  return {
+    async resolve(environment, reference) {
+      const store = `${environment}/${reference.scheme}`;
+      if (timedOut.has(store)) return { found: false, why: 'an earlier request to this store timed out' };
+      const signal = AbortSignal.timeout(Math.ceil(options.timeoutMs));
+      const credentials: string[] = [];
+      try {
+        const value = await read(openSession(options, environment, signal, credentials), reference);
+        if (credentials.some((credential) => value.trim() === credential.trim())) return { found: false, why: 'the secret is the store’s own credential' };
+        return value === '' ? { found: false, why: 'the secret is empty' } : { found: true, value };
+      } catch (error) {
+        if (!(error instanceof LookupFailed)) throw error;
+        if (signal.aborted) timedOut.add(store);
+        return { found: false, why: error.message };
+      }
+    },
+  };
+}
+
+function read(session: Session, reference: SecretReference): Promise<string> {
+  if (reference.scheme === 'doppler') return readDoppler(session, reference);
+  if (reference.scheme === 'op') return readOnePassword(session, reference);
+  if (reference.scheme === 'vault') return readVault(session, reference);
+  if (reference.scheme === 'gcp-sm') return readGcp(session, reference);
+  throw new LookupFailed(`${reference.scheme}:// is not an external store`);
+}
+
+/** @param credentials collects every credential that the lookup uses. */
+function openSession({ settings, redactor }: ApiSourceOptions, environment: string, signal: AbortSignal, credentials: string[]): Session {
+  const lookUp = (name: string): Promise<Resolution> => settings.resolve(environment, { scheme: 'env', name });
+  async function required(name: string): Promise<string> {
+    const setting = await lookUp(name);
+    if (!setting.found) throw new LookupFailed(`the store is not configured: ${setting.why}; see docs/reference/secrets.md`);
+    return setting.value.trim();
+  }
+  function protect(value: string): string {
+    redactor.register(value, 'secret store credential');
+    credentials.push(value);
+    return value;
+  }
+  return {
+    protect,
+    credential: async (name) => protect(await required(name)),
+    server: async (name) => serverUrl(await required(name)),
+    optional: (name) => lookUp(name).then((setting) => (setting.found ? setting.value.trim() : undefined)),
+    json: (url, schema, request) => requestJson(url, schema, { ...request, signal }),
+    now: () => systemClock.now(),
+  };
+}
+
+function serverUrl(text: string): string {
+  const url = URL.parse(text);
+  const isLoopback = url?.protocol === 'http:' && ['127.0.0.1', '[::1]', 'localhost'].includes(url.hostname);
+  if (!url || (url.protocol !== 'https:' && !isLoopback)) throw new LookupFailed('the store’s configured address must be an https:// URL');
+  return `${url.origin}${url.pathname}`.replace(/\/+$/, '');
+}

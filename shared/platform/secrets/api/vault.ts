@@ -1,0 +1,25 @@
+import { z } from 'zod';
+import type { ReferenceTo } from '../../../secrets/reference.ts';
+import { LookupFailed, type Session } from './session.ts';
+
+const mountInfo = z.object({ data: z.object({ type: z.string(), path: z.string(), options: z.object({ version: z.string().optional() }).nullish() }) });
+const version1 = z.object({ data: z.record(z.string(), z.unknown()) });
+const version2 = z.object({ data: version1 }).transform(({ data }) => data);
+
+/** Detects the KV version as `vault kv get` does. Other engines are refused: `auth/token/lookup-self`, for one, returns the token. */
+export async function readVault(session: Session, { path, key }: ReferenceTo<'vault'>): Promise<string> {
+  const base = `${await session.server('LOCKKEEPER_VAULT_ADDR')}/v1`;
+  const token = await session.credential('LOCKKEEPER_VAULT_TOKEN');
+  const namespace = await session.optional('LOCKKEEPER_VAULT_NAMESPACE');
+  const request = { headers: { 'x-vault-token': token, 'x-vault-request': 'true', ...(namespace ? { 'x-vault-namespace': namespace } : {}) } };
+  const { data: mount } = await session.json(`${base}/sys/internal/ui/mounts/${path}`, mountInfo, request);
+  if (!['kv', 'generic'].includes(mount.type) || !path.startsWith(mount.path))
+    throw new LookupFailed(`${path} is not a secret in a KV engine of this namespace`);
+  const { data } =
+    mount.options?.version === '2'
+      ? await session.json(`${base}/${mount.path}data/${path.slice(mount.path.length)}`, version2, request)
+      : await session.json(`${base}/${path}`, version1, request);
+  if (!Object.hasOwn(data, key)) throw new LookupFailed(`the secret has no key ${key}`);
+  if (typeof data[key] === 'object') throw new LookupFailed(`the key ${key} is not a string, number or boolean`);
+  return String(data[key]);
+}
