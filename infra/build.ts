@@ -34,12 +34,14 @@ function replaceDirectory(staging: string, dist: string): void {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
-    rmSync(old, { recursive: true, force: true });
     try {
       renameSync(staging, dist);
       return;
     } catch (error) {
       if (!['ENOTEMPTY', 'EEXIST'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    } finally {
+      // Last, because a running command loads modules on demand and fails while `dist` is missing.
+      rmSync(old, { recursive: true, force: true });
     }
   }
 }
