@@ -1,4 +1,4 @@
-import { apiRoutes, refuseApi } from './apis/routes.ts';
+import { apiRoutes, refuseApi } from './apis/router.ts';
 import { clerkError } from './clerk/errors.ts';
 import { clerkRoutes } from './clerk/routes.ts';
 import { cloudflareError, cloudflareRoutes } from './cloudflare/routes.ts';

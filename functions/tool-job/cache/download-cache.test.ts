@@ -34,7 +34,7 @@ test('restores an executable that spans several parts', async () => {
 test.each([
   ['part', 1],
   ['index', 2],
-])('ignores an entry whose %s was written under another key [SEC-117]', async (_, position) => {
+])('ignores an entry whose %s was written under another key [SEC-118]', async (_, position) => {
   const { open, entry, objects } = setUp();
   const target = entry();
   await open('pull request').save(entry('other'));

@@ -5,7 +5,19 @@ const names = (only: readonly string[], check: boolean): string[] => chosenParts
 
 test('--check skips the parts that measure wall-clock time or have no budget', () => {
   const skipped = names([], false).filter((name) => !names([], true).includes(name));
-  expect(skipped).toEqual(['terraform', 'start-up', 'scale', 'plan-file', 'redaction', 'webhook-start', 'side-by-side', 'imports', 'story']);
+  expect(skipped).toEqual([
+    'terraform',
+    'start-up',
+    'scale',
+    'stacks',
+    'when-changed',
+    'plan-file',
+    'redaction',
+    'webhook-start',
+    'side-by-side',
+    'imports',
+    'story',
+  ]);
 });
 
 test('--check --only measures a wall-clock part without gating on it', () => {

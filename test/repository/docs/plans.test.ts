@@ -55,7 +55,14 @@ describe('example plans', () => {
         databasePages.test(page) ||
         page === 'docs/guides/http.md' || // in test/contract/http
         page === 'docs/guides/recipes.md' || // in test/e2e/recipes.full.test.ts
-        ['README.md', 'docs/guides/neon.md', 'docs/guides/stacks.md', 'docs/guides/terraform.md', 'docs/guides/vercel.md'].includes(page) ||
+        [
+          'README.md',
+          'docs/guides/neon.md',
+          'docs/guides/stack-speed.md',
+          'docs/guides/stacks.md',
+          'docs/guides/terraform.md',
+          'docs/guides/vercel.md',
+        ].includes(page) ||
         [resourceExample, listItemExample, actionExample].some((one) => one.includes(body)),
     );
     expect(plans).toEqual(played);
@@ -97,6 +104,16 @@ describe('example plans', () => {
       steps: [
         { stack: { key: 'infra/app#preview-pr-1', live: {} } },
         { open: 'feat', expect: { status: 'complete', lines: { network: 'applied', app: 'applied' } } },
+        { close: true, expect: { status: 'complete', managed: 0 } },
+      ],
+    }));
+
+  it('docs/guides/stack-speed.md', () =>
+    playPlan('docs/guides/stack-speed.md', plans.find(({ page }) => page === 'docs/guides/stack-speed.md')?.body ?? '', {
+      policy: { version: 1, environments: { preview: { stacks: {} } } },
+      steps: [
+        { stack: { key: 'infra/app', live: {} } },
+        { open: 'feat', expect: { status: 'complete', lines: { network: 'unchanged', app: 'unchanged' } } },
         { close: true, expect: { status: 'complete', managed: 0 } },
       ],
     }));

@@ -58,7 +58,7 @@ function importObjects(database: Database, blobs: string, journal: string): void
   for (const line of journal.split('\n').filter(Boolean)) {
     const { change, version } = JSON.parse(line) as JournalEntry;
     if (change === 'bucket') continue;
-    if (!version || version.deleteMarker) throw new Error('the bucket journal records a deletion, which Lockkeeper never makes');
+    if (!version || version.deleteMarker) throw new Error('a stored object was deleted outside Lockkeeper');
     const body = readFileSync(join(blobs, version.blob));
     if (body.length !== version.size) throw new Error(`${join(blobs, version.blob)} (${version.key}) has ${body.length} of ${version.size} bytes`);
     putObject(database, { ...version, version: version.id, body });

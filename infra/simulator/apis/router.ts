@@ -1,4 +1,4 @@
-/** Fakes of the APIs that built-in recipes call, written from the providers' descriptions. Other requests go to the generic API. */
+/** Routes a request to the fake of a recipe's provider, or to the generic API. docs/reference/providers.md says how each was verified. */
 import { refuseRest, restError, restRoutes } from '../rest/routes.ts';
 import type { SimContext } from '../state/world.ts';
 import type { SimRequest, SimResponse } from '../wire/message.ts';
