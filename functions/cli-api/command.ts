@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunRequest } from '../../events/cli-request.ts';
-import { controlFormat } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control-format.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { absent } from '../../shared/ports/condition.ts';
 import { runLifetime } from '../../shared/store/runs/run-log.ts';

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control-format.ts';
 import type { InboundEvent } from '../../events/inbound-event.ts';
 import { runKey } from '../../shared/table/keys.ts';
 import { putOnce, type RecordPorts } from '../recording/put-once.ts';

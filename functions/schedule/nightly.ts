@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control-format.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';
 
 /** Asks the controller to clean up after closed pull requests and deleted branches. This function has no GitHub access. */

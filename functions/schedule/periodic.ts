@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control-format.ts';
 import { sweep } from '../../shared/dispatch/sweep.ts';
 import type { BasePorts } from '../../shared/runtime/ports.ts';
 import { oldestApprovalRequestSeconds } from '../../shared/store/approvals/oldest-request.ts';

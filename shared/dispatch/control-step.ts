@@ -1,5 +1,5 @@
+import { controlFormat } from '../../events/control-format.ts';
 import type { ControlMessage } from '../../events/control-message.ts';
-import { controlFormat } from '../../events/control-message.ts';
 import { isPermanent, problemOf } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';
 import { commandStep } from '../intake/cli/command-step.ts';

@@ -1,5 +1,5 @@
+import { controlFormat } from '../../events/control-format.ts';
 import type { ControlMessage } from '../../events/control-message.ts';
-import { controlFormat } from '../../events/control-message.ts';
 import type { LineMessage } from '../../events/line-message.ts';
 import type { Problem } from '../errors/error.ts';
 import { RetryLater } from '../errors/retry-later.ts';

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../events/control-message.ts';
+import { controlFormat } from '../../events/control-format.ts';
 import { sweepDashboards } from '../reporting/dashboard/sweep-dashboards.ts';
 import type { WorkerPorts } from '../runtime/ports.ts';
 

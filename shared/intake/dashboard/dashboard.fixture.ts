@@ -1,5 +1,5 @@
 /** Creates dashboard rows and requests directly, without an issue. */
-import { controlFormat } from '../../../events/control-message.ts';
+import { controlFormat } from '../../../events/control-format.ts';
 import { putPolicy } from '../../../test/support/harness/approvals.ts';
 import { commitOf, type Harness, planOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { stackKeys } from '../../../test/support/ports/test-keys.ts';

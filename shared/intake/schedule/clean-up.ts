@@ -1,5 +1,5 @@
+import { controlFormat } from '../../../events/control-format.ts';
 import type { CleanUpMessage } from '../../../events/control-message.ts';
-import { controlFormat } from '../../../events/control-message.ts';
 import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-message.ts';
+import { controlFormat } from '../../../events/control-format.ts';
 import type { CheckboxMarker } from '../../model/dashboard/checkbox.ts';
 import { checkboxKey, rescanDigest, rescanRun } from '../../model/dashboard/checkbox.ts';
 import { formatCheckboxMarker, parseCheckboxes } from '../../model/dashboard/marker.ts';

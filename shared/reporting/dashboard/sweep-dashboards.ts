@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-message.ts';
+import { controlFormat } from '../../../events/control-format.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 
 /** Requeues dashboard updates and requests that have been stalled since `before` (epoch ms). */

@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-message.ts';
+import { controlFormat } from '../../../events/control-format.ts';
 import { LockkeeperError, problemOf } from '../../errors/error.ts';
 import { RetryLater } from '../../errors/retry-later.ts';
 import type { Policy } from '../../model/config/policy.ts';

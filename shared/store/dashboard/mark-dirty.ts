@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-message.ts';
+import { controlFormat } from '../../../events/control-format.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { always, type Condition, has } from '../../ports/condition.ts';
 import type { BasePorts } from '../../runtime/ports.ts';

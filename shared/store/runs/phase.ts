@@ -1,4 +1,4 @@
-import { controlFormat } from '../../../events/control-message.ts';
+import { controlFormat } from '../../../events/control-format.ts';
 import type { LineMessage } from '../../../events/line-message.ts';
 import { together } from '../../errors/together.ts';
 import type { LinePhase } from '../../model/phase/phase.ts';

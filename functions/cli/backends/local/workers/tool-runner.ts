@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { controlFormat } from '../../../../../events/control-message.ts';
+import { controlFormat } from '../../../../../events/control-format.ts';
 import { buildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
 import { siblingScript } from '../../../../../infra/local/program.ts';
