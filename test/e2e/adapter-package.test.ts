@@ -1,6 +1,6 @@
 /** Builds a third-party adapter against the package. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -69,6 +69,7 @@ describe('a checkout that lists the adapter in adapters.ts', () => {
     const main = join(checkout, 'dist', 'cli', 'main.mjs');
     const said = execFileSync(process.execPath, [main, 'validate'], { cwd: checkout, encoding: 'utf8' });
     expect(said).toContain('release.plan.yaml is valid: preview (1 line), production (1 line).');
-    expect(readFileSync(main, 'utf8').match(/name\s*=\s*"LockkeeperError"/g)).toHaveLength(1);
+    const chunks = globSync(join(checkout, 'dist', 'cli', '*.mjs')).map((file) => readFileSync(file, 'utf8'));
+    expect(chunks.join('').match(/name\s*=\s*"LockkeeperError"/g)).toHaveLength(1);
   });
 });
