@@ -65,7 +65,8 @@ export function openDownloadCache({ store, key, staging, log, signal }: CacheOpt
     if (body === undefined) return undefined;
     const { parts, metadata } = JSON.parse(decrypt(indexKey, body, name)) as Index;
     const unpacked = mkdtempSync(join(staging, 'cache-'));
-    await withTar(['-xf', '-'], unpacked, ({ stdin }) => pipeline(readParts(store, parts), createGunzip({ chunkSize }), stdin, { signal }));
+    // Without --ignore-zeros, tar can exit at the end-of-archive marker before its input is closed, which fails the pipeline.
+    await withTar(['--ignore-zeros', '-xf', '-'], unpacked, ({ stdin }) => pipeline(readParts(store, parts), createGunzip({ chunkSize }), stdin, { signal }));
     mkdirSync(dirname(entry.folder), { recursive: true });
     renameSync(unpacked, entry.folder);
     log.append(`Restored ${entry.label} from the cache.`);
