@@ -35,6 +35,7 @@
  * protection reads the latest per name. Not verified.
  * - G21 `merge_group` is sent for `gh-readonly-queue/<base>/pr-<number>-<sha>` to Apps with the Merge queues permission. One bot push can
  * merge several pull requests within 30 seconds. `added_to_merge_queue` names who queued each. Payload verified; behavior not.
+ * - G22 A manifest code is exchanged once for the new App's key and webhook secret, and the App can update its webhook. Not verified against the spec.
  */
 
 import type { SimContext } from '../state/world.ts';

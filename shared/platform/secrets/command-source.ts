@@ -2,8 +2,8 @@ import type { Redactor } from '../../redact/redactor.ts';
 import type { Scheme, SecretReference } from '../../secrets/reference.ts';
 import type { Resolution, SecretSource } from '../../secrets/source.ts';
 import type { Environment } from '../aws/aws-clients.ts';
+import { gcpPayload } from './api/gcp-payload.ts';
 import { parseJson } from './api/session.ts';
-import { gcpPayload } from './gcp-payload.ts';
 import { type CommandOutcome, runCommand } from './run-command.ts';
 
 export interface CommandSourceOptions {

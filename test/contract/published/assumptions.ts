@@ -61,4 +61,7 @@ export const unpublished: Readonly<Record<string, string>> = {
 export const notDriven: Readonly<Record<string, string>> = {
   'github GET /git/blobs/*': 'G19',
   'github GET /user': 'G15',
+  // Sent by `setup`, whose own tests cover them.
+  'github PATCH /app/hook/config': 'G22',
+  'github POST /app-manifests/*/conversions': 'G22',
 };

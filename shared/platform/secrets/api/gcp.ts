@@ -1,7 +1,7 @@
 import { sign } from 'node:crypto';
 import { z } from 'zod';
 import type { ReferenceTo } from '../../../secrets/reference.ts';
-import { gcpPayload } from '../gcp-payload.ts';
+import { gcpPayload } from './gcp-payload.ts';
 import { LookupFailed, parseJson, type Session } from './session.ts';
 
 const setting = 'LOCKKEEPER_GCP_CREDENTIALS';
