@@ -21,7 +21,7 @@ beforeAll(async () => {
   const entryPoints = globSync(join(outdir, '**/*.mjs'));
   const contained = entryPoints.flatMap((file) => (JSON.parse(text(`${file}.map`)) as { sources: string[] }).sources);
   const { metafile } = await build({ entryPoints, outdir: 'unused', write: false, metafile: true, format: 'esm', logLevel: 'silent' });
-  const imported = Object.values(metafile.outputs).flatMap(({ imports }) => imports.filter(({ path }) => !isBuiltin(path)));
+  const imported = Object.values(metafile.outputs).flatMap(({ imports }) => imports.filter(({ path }) => !isBuiltin(path) && !path.startsWith('.')));
   const resolved = entryPoints.flatMap((file) => [...text(file).matchAll(/import\.meta\.resolve\("([\w@][^"]*)"\)/g)].map(([, path]) => ({ path })));
   for (const path of [...contained, ...[...imported, ...resolved].map(({ path }) => `node_modules/${path}/`)]) {
     const [key] = /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path) ?? [];
@@ -41,7 +41,7 @@ test('every production dependency is used by a bundle', () => {
 
 test('every development dependency is imported, or is a tool that a script runs', () => {
   const tools = ['@biomejs/biome', '@swc/core', '@vitest/coverage-v8', 'aws-cdk', 'dependency-cruiser', 'typescript', 'vite'];
-  const sources = globSync(join(root, '{events,functions,infra,shared,test}/**/*.ts')).map(text).join('\n');
+  const sources = globSync(join(root, '{events,functions,infra,shared,test}/**/*.{ts,tsx}')).map(text).join('\n');
   const isUsed = (name: string): boolean => tools.includes(name) || name.startsWith('@types/') || new RegExp(`['\`]${name}['/]`).test(sources);
   expect(Object.keys(manifest.devDependencies).filter((name) => !isUsed(name))).toEqual([]);
 });

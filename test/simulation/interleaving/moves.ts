@@ -95,6 +95,7 @@ async function closeIssue(stage: InterleavingState): Promise<void> {
   note(stage, `kim closes the issue${heard ? '' : ' (webhook lost)'}`);
   harness.code.issues.close(issueOf(stage).number);
   if (heard) await sendIssueEvent(harness, 'kim', 'closed');
+  else stage.lost.push('kim');
 }
 
 /** Repetition sets the weights. */
