@@ -42,6 +42,6 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'the dirty flag is cleared despite a concurrent change',
     edits: [dropCondition('dashboard.clear-dirty', 'dirty')],
     codes: ['stale-body', 'lost-request'],
-    firstSeed: 3409,
+    firstSeed: 385,
   },
 ];
