@@ -1,4 +1,4 @@
-import { dropCondition, type Edit, insertBefore, replace, setCondition, setValue, skip } from './edits.ts';
+import { type Edit, insertBefore, replace, setCondition, setValue, skip } from './edits.ts';
 
 /** A removed dashboard safeguard that the interleaving tests must catch. */
 export interface DashboardMutant {
@@ -37,11 +37,5 @@ export const dashboardMutants: readonly DashboardMutant[] = [
     name: 'the dirty flag is cleared before the body is written',
     edits: [replace('dashboard.claim', '{ set: $_ }', "{ ...$$, remove: ['dirty', 'status', 'since'] }")],
     codes: ['stale-body', 'lost-request'],
-  },
-  {
-    name: 'the dirty flag is cleared despite a concurrent change',
-    edits: [dropCondition('dashboard.clear-dirty', 'dirty')],
-    codes: ['stale-body', 'lost-request'],
-    firstSeed: 385,
   },
 ];

@@ -85,4 +85,5 @@ export const gateMutants: readonly GateMutant[] = [
     breaks: 'P9, P1.5',
     test: 'MUT-35',
   },
+  { name: 'the dirty flag is cleared despite a concurrent change', edits: [dropCondition('dashboard.clear-dirty', 'dirty')], test: 'MUT-37' },
 ];
