@@ -23,7 +23,7 @@ import { removalFilter } from './undo-job.ts';
 export async function planRemovalLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
   if (run.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
   const scope = runScope(run);
-  // Every job renews the lease. If it was lost, the approval check notices.
+  // Keep the lease alive while an approved plan is rechecked. If another run took it, the approval check finds out before anything is removed.
   if (isRechecking(run)) await enterLease(ports, scope, run.id);
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   if (!ledger) return { result: { ...emptyResult, status: 'unchanged', effects: [] } };

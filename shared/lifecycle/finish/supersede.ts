@@ -50,7 +50,7 @@ async function supersede(ports: Ports, id: string, by: Run): Promise<boolean> {
   return endWaiting(ports, run, 'superseded', supersededProblem(by, run));
 }
 
-/** Sets `stopping` and wakes the run, whose own step closes the request and completes the token (P6). */
+/** Asks a run that is waiting for approval to stop. Its next step closes the approval request and ends the Step Functions wait (P6). */
 async function stopAwaitingRun(ports: Pick<Ports, 'table' | 'queues' | 'ids'>, run: Run, by: Run): Promise<void> {
   const stopping = { cause: 'superseded', round: run.round, problem: supersededProblem(by, run) };
   // The new version makes a concurrent step's save fail. A run already in its approval check is not stopped.

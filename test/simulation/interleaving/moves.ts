@@ -98,7 +98,7 @@ async function closeIssue(stage: InterleavingState): Promise<void> {
   else stage.lost.push('kim');
 }
 
-/** Repetition sets the weights. */
+/** Entries are picked at random, so one that is listed more often is picked more often. */
 const often: readonly Move[] = [save, save, save, save, webhook, webhook, webhook, consoleEdit, consoleEdit, push, schedule, command, decideSome, sweep];
 export const moves: readonly Move[] = [...often, ...often, decideSome, freezeSome, freezeSome, closeIssue];
 

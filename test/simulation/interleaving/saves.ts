@@ -24,7 +24,7 @@ function withBox(body: string, random: Random, ticked: boolean): string {
 const tick = (body: string, random: Random): string => withBox(body, random, false);
 const untick = (body: string, random: Random): string => withBox(body, random, true);
 
-/** Repetition sets the weights. */
+/** Entries are picked at random, so one that is listed more often is picked more often. */
 export const saves: readonly Save[] = [
   ...Array.from({ length: 7 }, () => ({ name: 'ticks', change: tick })),
   { name: 'ticks two', change: (body, random) => tick(tick(body, random), random) },

@@ -15,7 +15,7 @@ async function awaitingApproval(simulator: Simulator): Promise<void> {
   await simulator.runUntilIdle();
 }
 
-/** Makes the plan stale and pauses the step that updates the card. A newer commit then takes the card over. */
+/** Makes the plan stale and pauses the step that updates the Slack approval message. The run of a newer commit then reuses that message. */
 async function late(simulator: Simulator): Promise<Worker> {
   await awaitingApproval(simulator);
   simulator.harness.provider.remove('b');
