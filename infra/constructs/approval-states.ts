@@ -1,3 +1,5 @@
+import { controlFormat } from '../../events/control-format.ts';
+
 const HOUR_SECONDS = 3600;
 /** Timeout for the approval check and for replanning. After it, the sweep starts a new execution. */
 const WORK_SECONDS = 24 * HOUR_SECONDS;
@@ -27,7 +29,7 @@ export function approvalStates(target: ApprovalTarget): object {
       Replan: callbackTask(target, 'replan', { TimeoutSeconds: WORK_SECONDS }),
       Route: choice('$.next', { ask: 'RequestApproval', guard: 'Guard', replan: 'Replan', done: 'Done' }),
       TellExpired: {
-        ...sendMessageTask(target, '', { format: 2, ...runFields, step: 'expired' }),
+        ...sendMessageTask(target, '', { format: controlFormat.task, ...runFields, step: 'expired' }),
         TimeoutSeconds: SEND_SECONDS,
         Next: 'Done',
       },
@@ -43,7 +45,7 @@ const runFields = { 'run.$': '$$.Execution.Input.run', 'group.$': '$$.Execution.
 /** A state that waits for its task token. A retry issues a new token with the same entry time, so the retry count is needed to order tokens. */
 const callbackTask = (target: ApprovalTarget, step: string, timing: object): object => ({
   ...sendMessageTask(target, '.waitForTaskToken', {
-    format: 2,
+    format: controlFormat.task,
     ...runFields,
     step,
     'token.$': '$$.Task.Token',

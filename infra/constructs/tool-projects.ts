@@ -8,6 +8,7 @@ import type { CfnBucket } from 'aws-cdk-lib/aws-s3';
 import { Asset } from 'aws-cdk-lib/aws-s3-assets';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
+import { controlFormat } from '../../events/control-format.ts';
 import { bucketVariable, purposeVariable } from '../../shared/iac/jobs/job-environment.ts';
 import type { LockkeeperBucket } from './bucket.ts';
 import { bundlesOf, type CodeSource } from './entry-function.ts';
@@ -124,7 +125,7 @@ function forwardBuildEvents(scope: Construct, control: Queue, projects: readonly
     targets: [
       new SqsQueue(control, {
         message: RuleTargetInput.fromObject({
-          format: 7,
+          format: controlFormat.toolEnded,
           look: 'tool-job',
           variables: EventField.fromPath('$.detail.additional-information.environment.environment-variables'),
           group: 'tool-job',

@@ -15,6 +15,7 @@ import { compareFingerprints, type Fingerprint, fingerprint } from '../../secret
 import { readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';
+import { reconciles } from '../inspect/inspect.ts';
 import { entryOf } from '../inspect/ownership.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { type ResolvedStack, type StackContext, secretVariables } from './job.ts';
@@ -74,8 +75,7 @@ export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Pr
 }
 
 function needsLiveState({ run, line }: Context): boolean {
-  const { reconcile = false } = run.options;
-  return isScan(run.kind) || isDashboardRun(run) || (typeof reconcile === 'boolean' ? reconcile : reconcile.includes(line.spec.id));
+  return isScan(run.kind) || isDashboardRun(run) || reconciles(run, line.spec.id);
 }
 
 /** @param lastJob the line's latest job that could write. Its record is saved before it starts, so any later apply or destroy voids the baseline. */

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { LockkeeperError } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { PlanParseResult } from '../../plan/parse.ts';
 import { readPlan } from '../../plan/read.ts';
@@ -46,7 +46,5 @@ async function fetchRecipes(codeHost: CodeHost, repository: Repository, provider
 export function recipesDigest(lines: readonly ActiveLine[], recipeApis: readonly string[]): string | undefined {
   const affected = lines.filter(({ adapter, params }) => adapter === 'http' && recipeApis.includes(String(params['api'])));
   if (affected.length === 0) return undefined;
-  return createHash('sha256')
-    .update(canonicalJson(affected.map(({ id, op, params, provider }) => [id, op, params, provider])))
-    .digest('hex');
+  return sha256(canonicalJson(affected.map(({ id, op, params, provider }) => [id, op, params, provider])));
 }

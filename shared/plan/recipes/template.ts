@@ -1,7 +1,8 @@
 /** A recipe's `http` template holds the parameters of an HTTP op, with `{ param: name }`, `{ join: [...] }` and `{name}` in paths. */
-import { createHash } from 'node:crypto';
+
 import { isPlainMap } from '../../errors/quoted.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import { isFrom, type Params } from '../../model/config/plan.ts';
 import type { Path } from '../../yaml/path.ts';
 import type { Recipe, RecipeOp } from './schema.ts';
@@ -59,8 +60,5 @@ export function locatorHash({ api }: Recipe, { kind, http, params = {} }: Recipe
   const locating = Object.fromEntries(Object.entries(http).filter(([key]) => locatingKeys.includes(key)));
   const inputs = Object.fromEntries(paramUses(locating).map(({ name }) => [name, [params[name]?.type ?? null, params[name]?.default ?? null]]));
   const account = ['base_url', 'base_url_env', 'account'].map((key) => api[key] ?? null);
-  return createHash('sha256')
-    .update(canonicalJson([kind, account, locating, inputs]))
-    .digest('hex')
-    .slice(0, 16);
+  return sha256(canonicalJson([kind, account, locating, inputs])).slice(0, 16);
 }

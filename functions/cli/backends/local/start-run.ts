@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
+import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
 import type { Run, RunOptions } from '../../../../shared/model/run/run.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
@@ -144,7 +144,7 @@ async function runSource(store: Store, { repository, environment, scope, branch,
 }
 
 async function storePlanFile(store: Store, { path, bytes }: PlanFile): Promise<Run['plan']> {
-  const object = `plans/${createHash('sha256').update(bytes).digest('hex')}.yaml`;
+  const object = `plans/${sha256(bytes)}.yaml`;
   await store.objects.put(object, bytes.toString('utf8'), { ifAbsent: true });
   return { name: defaultPlanName, path, object };
 }

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zipSync } from 'fflate';
 import { defaultStack, placeholders, type SetupPackage } from '../../../../infra/settings.ts';
+import { sha256 } from '../../../../shared/json/sha256.ts';
 
 /** The bundled CLI is in dist/cli. The second path is for running from source. */
 const dist = join(import.meta.dirname, existsSync(join(import.meta.dirname, '../setup.json')) ? '..' : '../../../../dist');
@@ -41,7 +42,7 @@ export function renderTemplate(
     if (key === 'Variables') return { ...(value as object), ...variables };
     return typeof value === 'string' ? names.reduce((text, name) => text.replaceAll(placeholders[name], () => values[name]), value) : value;
   }) as SetupPackage['template'] & { Outputs?: object };
-  const hash = createHash('sha256').update(JSON.stringify(filled)).digest('hex');
+  const hash = sha256(JSON.stringify(filled));
   return {
     hash,
     resources: Object.values(filled.Resources),
