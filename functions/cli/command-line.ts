@@ -2,8 +2,10 @@ import { Command, CommanderError } from 'commander';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { didYouMean } from '../../shared/errors/nearest.ts';
 import { parsePullRequest } from './checkout/ref-forms.ts';
-import type { CommandName, CommandSpec } from './command-table.ts';
-import { commands, commandTable, parsePositiveInteger } from './command-table.ts';
+import { parsePositiveInteger } from './command-specs/parameters.ts';
+import type { CommandSpec } from './command-specs/spec.ts';
+import type { CommandName } from './command-table.ts';
+import { commands, commandTable } from './command-table.ts';
 import type { Invocation } from './model/input.ts';
 
 /** Either a command to run, or help or version text to print. */

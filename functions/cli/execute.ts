@@ -1,6 +1,7 @@
 import type { Backend } from './backends/backend.ts';
 import { checkTarget } from './backends/check-target.ts';
-import type { CommandName, CommandSpec } from './command-table.ts';
+import type { CommandSpec } from './command-specs/spec.ts';
+import type { CommandName } from './command-table.ts';
 import { commandTable } from './command-table.ts';
 import type { CommandHandler } from './commands/command.ts';
 import type { Context } from './model/context.ts';

@@ -11,7 +11,7 @@ export type VerdictCommand = 'approve' | 'reject';
 
 export type FreezeCommand = 'freeze' | 'unfreeze';
 
-/** The parsed flags and arguments of any command. `command-table.ts` describes each one. */
+/** The parsed flags and arguments of any command. `command-specs/` describes each one. */
 export interface Invocation extends SetupFlags {
   readonly command: string;
   /** A run id or prefix. */

@@ -1,4 +1,4 @@
-/** The flags of `setup` and `secrets`. command-table.ts describes each. */
+/** The flags of `setup` and `secrets`. command-specs/ describes each. */
 export interface SetupFlags {
   readonly repositories?: string;
   readonly secretsPrefix?: string;

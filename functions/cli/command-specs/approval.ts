@@ -1,0 +1,56 @@
+import { digest, environment, line, required } from './parameters.ts';
+import type { CommandSpec } from './spec.ts';
+
+const group = 'Approvals and freezes:';
+
+export const approvalCommands = {
+  approve: {
+    group,
+    summary: 'Approve a plan and apply it',
+    details: 'Only the changes in that plan are applied. If the plan is out of date, Lockkeeper plans again and requests a new approval.',
+    arguments: [digest],
+    examples: ['3f2a9c81e4d0'],
+    load: async () => (await import('../commands/decide.ts')).decideCommand('approve'),
+  },
+  reject: {
+    group,
+    summary: 'Reject a plan and end its run',
+    arguments: [digest],
+    examples: ['3f2a9c81e4d0'],
+    load: async () => (await import('../commands/decide.ts')).decideCommand('reject'),
+  },
+  withdraw: {
+    group,
+    summary: 'Withdraw your approval or rejection',
+    details: 'Possible until the run acts on your decision. The approval request stays open.',
+    arguments: [digest],
+    examples: ['3f2a9c81e4d0'],
+    load: async () => (await import('../commands/withdraw.ts')).withdrawCommand,
+  },
+  confirm: {
+    group,
+    summary: 'Confirm that a manual step is done, and resume its run',
+    arguments: [line],
+    examples: ['dns'],
+    load: async () => (await import('../commands/run.ts')).applyLineCommand('confirm'),
+  },
+  freeze: {
+    group,
+    summary: 'Block applies in an environment until a given time',
+    details: 'You can still plan and approve during a freeze.',
+    arguments: [environment],
+    options: [
+      required('--until <when>', 'date (2027-01-31), timestamp or duration (3d); at most 30 days'),
+      required('--reason <text>', 'why the environment is frozen'),
+    ],
+    examples: ['production --until 3d --reason "Year-end close"'],
+    load: async () => (await import('../commands/freeze.ts')).freezeCommand('freeze'),
+  },
+  unfreeze: {
+    group,
+    summary: 'Lift a freeze and resume approved runs',
+    arguments: [environment],
+    examples: ['production'],
+    load: async () => (await import('../commands/freeze.ts')).freezeCommand('unfreeze'),
+  },
+} satisfies Record<string, CommandSpec>;

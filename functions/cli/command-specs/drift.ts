@@ -1,0 +1,78 @@
+import { reads } from '../../../shared/drift/format/record.ts';
+import { readEngines } from '../../../shared/drift/readers/engines.ts';
+import { flag, line, repeatable, required } from './parameters.ts';
+import type { CommandSpec } from './spec.ts';
+
+const group = 'Drift:';
+
+const driftOutput = [
+  repeatable('--show <type#path>', 'show the values of this Terraform or Pulumi attribute and its children'),
+  flag('--stream', 'print NDJSON, one record per line'),
+  flag('--text', 'print a readable list (the default on a terminal)'),
+  flag('-o, --output <file>', 'write the output to this file'),
+  flag('--fail-on-drift', 'exit with 1 if a resource is drifted, missing or unclaimed'),
+];
+
+export const driftCommands = {
+  drift: {
+    group,
+    summary: 'Detect changes made outside Lockkeeper',
+    details: 'Prints one record per resource and changes nothing. Requires --env if the plan has several environments.',
+    options: [
+      flag('--member <name>', 'plan name from lockkeeper.yaml, or the id of a Terraform or Pulumi line'),
+      flag('--read <read>', 'what to read: live-read or state for a plan, state or plan for Terraform, refresh for Pulumi').choices(reads),
+      flag('--resource <address>', 'read only this resource or line'),
+      flag('--components', 'not supported; reserved for other engines'),
+      ...driftOutput,
+    ],
+    examples: ['--env production --fail-on-drift', '--env production --member network --read plan'],
+    load: async () => (await import('../commands/drift.ts')).driftCommand,
+  },
+  reconcile: {
+    group,
+    summary: 'Apply, overwriting the drift of one line',
+    arguments: [line],
+    examples: ['web'],
+    load: async () => (await import('../commands/run.ts')).applyLineCommand('reconcile'),
+  },
+  absorb: {
+    group,
+    summary: 'Copy the live values of one line into the plan file',
+    details: 'With --stack, pushes the change to a branch for a pull request instead of editing your file.',
+    arguments: [line],
+    examples: ['web'],
+    load: async () => (await import('../commands/absorb.ts')).absorbCommand,
+  },
+  accept: {
+    group,
+    summary: 'Keep the drift of one line until a given time, then apply',
+    arguments: [line],
+    options: [required('--until <when>', 'date (2027-01-31), timestamp or duration (7d)'), required('--reason <text>', 'why the drift is accepted')],
+    examples: ['web --until 7d --reason "Hotfix"'],
+    load: async () => (await import('../commands/run.ts')).applyLineCommand('accept'),
+  },
+  adopt: {
+    group,
+    summary: 'Let one line take over existing resources, then apply',
+    details: 'The previous values are stored encrypted.',
+    arguments: [line],
+    examples: ['web'],
+    load: async () => (await import('../commands/run.ts')).applyLineCommand('adopt'),
+  },
+  'drift ingest': {
+    group,
+    summary: 'Convert the output of another tool to drift records',
+    details:
+      'Reads `terraform show -json`, `tofu show -json`, `pulumi refresh --preview-only --json` and more, offline. With --env, also shows the values listed under `drift.show` in lockkeeper.yaml.',
+    arguments: [{ field: 'ingest', usage: '<file>', help: 'output of the tool, or - for stdin' }],
+    options: [
+      flag('--member <name>', 'workspace member that the input belongs to'),
+      flag('--engine <engine>', 'tool that wrote the input, if it cannot be detected').choices(readEngines),
+      flag('--beside <file>', 'listing or plan that accompanies a choudoufu live plan'),
+      ...driftOutput,
+    ],
+    examples: ['plan.json --member network'],
+    access: 'files',
+    load: async () => (await import('../commands/drift-ingest.ts')).ingestCommand,
+  },
+} satisfies Record<string, CommandSpec>;

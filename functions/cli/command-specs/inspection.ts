@@ -1,0 +1,70 @@
+import { digest, flag, line, parsePositiveInteger, run } from './parameters.ts';
+import type { CommandSpec } from './spec.ts';
+
+const group = 'Inspection:';
+
+const toolOutput = {
+  group,
+  summary: 'Show the Terraform, OpenTofu or Pulumi output of a run',
+  details: 'Known secrets are masked.',
+  arguments: [run, { ...line, field: 'other' }],
+  examples: ['5d41402abc4b network'],
+  access: 'read',
+  load: async () => (await import('../commands/tool-output.ts')).toolOutputCommand,
+} satisfies CommandSpec;
+
+export const inspectionCommands = {
+  ui: {
+    group,
+    summary: 'Serve the web console on this machine',
+    details: 'Shows runs, approvals, drift and receipts with your own permissions.',
+    arguments: [{ field: 'driftFile', usage: '[file]', help: 'drift document or stream to open' }],
+    options: [flag('--port <number>', 'port on 127.0.0.1 (default: a free one)').argParser(parsePositiveInteger)],
+    examples: ['--sim', '--stack Lockkeeper', 'drift.json'],
+    access: 'read',
+    load: async () => (await import('../commands/ui.ts')).uiCommand,
+  },
+  show: {
+    group,
+    summary: 'Show the resources and open runs of a scope, or a saved plan',
+    arguments: [{ ...digest, usage: '[digest]' }],
+    options: [flag('--full', 'with a digest: print the complete Terraform or Pulumi diff, with secrets masked')],
+    examples: ['--env production', '3f2a9c81e4d0 --full'],
+    access: 'read',
+    load: async () => (await import('../commands/show.ts')).showCommand,
+  },
+  diff: {
+    group,
+    summary: 'Compare two saved plans',
+    arguments: [digest, { field: 'other', usage: '<other>', help: 'digest of the later plan' }],
+    examples: ['3f2a9c81e4d0 9c56cc51b374'],
+    access: 'read',
+    load: async () => (await import('../commands/plans.ts')).diffCommand,
+  },
+  runs: {
+    group,
+    summary: 'List pending approvals and recent runs',
+    examples: ['', '--stack Lockkeeper --json'],
+    access: 'read',
+    load: async () => (await import('../commands/runs.ts')).runsCommand,
+  },
+  log: {
+    group,
+    summary: 'Show the log of a run',
+    arguments: [run],
+    examples: ['5d41402abc4b'],
+    access: 'read',
+    load: async () => (await import('../commands/log.ts')).logCommand,
+  },
+  receipt: {
+    group,
+    summary: 'Show the latest receipt, or the receipt of a run',
+    details: 'Without a run, also verifies the receipt chain of the scope.',
+    arguments: [{ ...run, usage: '[run]' }],
+    examples: ['--env production', '5d41402abc4b'],
+    access: 'read',
+    load: async () => (await import('../commands/receipt.ts')).receiptCommand,
+  },
+  'tool-output': toolOutput,
+  words: { ...toolOutput, summary: 'Alias of tool-output' },
+} satisfies Record<string, CommandSpec>;

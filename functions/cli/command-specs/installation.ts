@@ -1,0 +1,61 @@
+import { between, flag, parsePositiveInteger, repeatable } from './parameters.ts';
+import type { CommandSpec } from './spec.ts';
+
+const group = 'Installation in AWS:';
+
+const secrets = {
+  group,
+  summary: 'List or set the secrets that plans use in an installation',
+  examples: ['list', 'set production/VERCEL_TOKEN'],
+  access: 'read',
+  load: async () => (await import('../commands/secrets.ts')).secretsCommand,
+} satisfies CommandSpec;
+
+export const installationCommands = {
+  setup: {
+    group,
+    summary: 'Install or update Lockkeeper in your AWS account',
+    details:
+      'Deploys, registers the GitHub App, stores secrets and runs doctor. Run it again to resume. With --sim, it rehearses on MiniStack and prints a first receipt.',
+    options: [
+      flag('--yes', 'deploy without confirmation and accept the defaults'),
+      flag('--dry-run', 'show the resources and their cost, and change nothing'),
+      flag('--repositories <list>', 'allowed repositories: owner/name or owner/*, comma-separated (default: the git remote)'),
+      flag('--secrets-prefix <prefix>', 'prefix of secret names (default: derived from the stack name)'),
+      flag('--control-concurrency <number>', 'control steps processed at once').argParser(between(2, 1000)),
+      flag('--line-concurrency <number>', 'lines processed at once').argParser(between(2, 1000)),
+      flag('--github-url <url>', 'GitHub Enterprise URL'),
+      flag('--github-owner <account>', 'account that owns the App (default: owner of the first repository)'),
+      flag('--github-app-name <name>', 'name of the new App'),
+      flag('--github-app-id <id>', 'use this existing App; needs --secret-from github-private-key=VARIABLE').argParser(parsePositiveInteger),
+      flag('--replace-github-app', 'replace the stored App or its private key'),
+      flag('--slack', 'connect Slack'),
+      flag('--no-slack', 'do not offer Slack'),
+      flag('--replace-slack', 'replace the stored Slack credentials'),
+      repeatable('--secret-from <name=VARIABLE>', 'read <environment>/<NAME>, slack-bot-token, slack-signing-secret or github-private-key from a variable'),
+      flag('--skip-secrets', 'do not ask for missing secrets'),
+      flag('--no-browser', 'print links without opening them'),
+      flag('--callback-port <port>', 'loopback port for GitHub’s redirect (default: any free port)').argParser(between(1024, 65_535)),
+      flag('--wait-timeout <seconds>', 'how long to wait for each step in the browser (default: 900)').argParser(parsePositiveInteger),
+    ],
+    examples: ['', '--sim', '--yes --repositories acme/storefront --secret-from preview/VERCEL_TOKEN=VERCEL_TOKEN'],
+    access: 'read',
+    load: async () => (await import('../commands/setup.ts')).setupCommand,
+  },
+  secrets,
+  doctor: {
+    group,
+    summary: 'Check a deployed installation and suggest fixes',
+    examples: ['--stack Lockkeeper'],
+    access: 'read',
+    load: async () => (await import('../commands/doctor.ts')).doctor,
+  },
+  'secrets list': { ...secrets, summary: 'List stored secrets and those that your plans still need', examples: ['', '--env production'] },
+  'secrets set': {
+    ...secrets,
+    summary: 'Store a secret from a hidden prompt or stdin',
+    arguments: [{ field: 'secretName', usage: '<name>', help: '<environment>/<NAME>, or NAME with --env' }],
+    options: [flag('--replace', 'overwrite an existing value without asking')],
+    examples: ['preview/VERCEL_TOKEN', 'STRIPE_KEY --env production --replace'],
+  },
+} satisfies Record<string, CommandSpec>;

@@ -1,0 +1,65 @@
+import { flag, parsePositiveInteger, repeatable } from './parameters.ts';
+import type { CommandSpec } from './spec.ts';
+
+const group = 'Main commands:';
+
+const reconcile = flag('--reconcile', 'overwrite changes made outside Lockkeeper').default(false);
+const recreate = repeatable('--recreate <line>', 'delete and recreate the resources of this line');
+
+export const mainCommands = {
+  init: {
+    group,
+    summary: 'Create a plan file, or add unmanaged resources to it',
+    options: [
+      repeatable('--adopt <name>', 'adopt only this resource, by key, label or id'),
+      flag('--dry-run', 'show the changes without writing any file').default(false),
+    ],
+    examples: ['', '--adopt API_URL --dry-run'],
+    access: 'files',
+    load: async () => (await import('../commands/init.ts')).initCommand,
+  },
+  validate: {
+    group,
+    summary: 'Check the plan file and lockkeeper.yaml for errors',
+    details: 'Needs no credentials, state or network.',
+    examples: ['', '--env production'],
+    access: 'read',
+    load: async () => (await import('../commands/validate.ts')).validate,
+  },
+  recipes: {
+    group,
+    summary: 'List the provider recipes, with an example line for each',
+    details: 'Includes the recipes in lockkeeper-recipes/.',
+    arguments: [{ field: 'recipe', usage: '[name]', help: 'provider or recipe to show in detail' }],
+    examples: ['', 'stripe', 'auth0.callback_url'],
+    access: 'read',
+    load: async () => (await import('../commands/recipes.ts')).recipesCommand,
+  },
+  plan: {
+    group,
+    summary: 'Show the changes that apply would make',
+    options: [reconcile, recreate],
+    examples: ['', '--env production --stack Lockkeeper'],
+    load: async () => (await import('../commands/run.ts')).runCommand('plan'),
+  },
+  apply: {
+    group,
+    summary: 'Create or update resources to match the plan file',
+    details: 'If the run fails, the resources it created are rolled back. Protected environments require approval first.',
+    options: [
+      reconcile,
+      recreate,
+      flag('--wait', 'wait for deployments and other events, or for another run to release the lease').default(false),
+      flag('--wait-timeout <seconds>', 'how long --wait waits').argParser(parsePositiveInteger).default(600),
+    ],
+    examples: ['--sim', '--pr 42 --wait', '--env production --stack Lockkeeper'],
+    load: async () => (await import('../commands/run.ts')).runCommand('apply'),
+  },
+  destroy: {
+    group,
+    summary: 'Delete the resources that a scope manages',
+    details: 'Adopted resources are kept. Needs no plan file.',
+    examples: ['--pr 42'],
+    load: async () => (await import('../commands/run.ts')).runCommand('destroy'),
+  },
+} satisfies Record<string, CommandSpec>;

@@ -1,0 +1,25 @@
+/** Arguments, option builders and value parsers that several commands share. */
+import { InvalidArgumentError, Option } from 'commander';
+import type { Positional } from './spec.ts';
+
+export const run: Positional = { field: 'run', usage: '<run>', help: 'run id, or a prefix of it' };
+export const digest: Positional = { field: 'digest', usage: '<digest>', help: 'plan digest, or at least its first 12 characters' };
+export const line: Positional = { field: 'line', usage: '<line>', help: 'id of a line in the plan file' };
+export const environment: Positional = { field: 'env', usage: '<environment>', help: 'environment name' };
+
+export const flag = (usage: string, help: string): Option => new Option(usage, help);
+export const required = (usage: string, help: string): Option => flag(usage, help).makeOptionMandatory();
+export const repeatable = (usage: string, help: string): Option =>
+  flag(usage, `${help} (repeatable)`).argParser<string[]>((value, earlier = []) => [...earlier, value]);
+
+export function parsePositiveInteger(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('It must be a positive integer.');
+}
+
+export const between =
+  (min: number, max: number) =>
+  (text: string): number => {
+    if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
+  };

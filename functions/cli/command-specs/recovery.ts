@@ -1,0 +1,65 @@
+import { flag, line, required, run } from './parameters.ts';
+import type { CommandSpec } from './spec.ts';
+
+const group = 'Recovery and cleanup:';
+
+export const recoveryCommands = {
+  cancel: {
+    group,
+    summary: 'Stop a run before its next change',
+    details: 'Changes that were already applied are kept.',
+    arguments: [run],
+    examples: ['5d41402abc4b'],
+    load: async () => (await import('../commands/run-action.ts')).runActionCommand('cancel'),
+  },
+  retry: {
+    group,
+    summary: 'Repeat a finished run',
+    details: 'Uses the same commit, plan, environment and scope.',
+    arguments: [run],
+    examples: ['5d41402abc4b'],
+    load: async () => (await import('../commands/run-action.ts')).runActionCommand('retry'),
+  },
+  undo: {
+    group,
+    summary: 'Delete the resources that a run created',
+    details: 'Needs no plan file.',
+    arguments: [run],
+    options: [flag('--restore', 'also restore the values it updated, unless they have changed since')],
+    examples: ['5d41402abc4b'],
+    load: async () => (await import('../commands/run-action.ts')).runActionCommand('undo'),
+  },
+  recreate: {
+    group,
+    summary: 'Apply, deleting and recreating the resources of one line',
+    details: 'Use it to replace a value that the provider returns only on creation.',
+    arguments: [line],
+    examples: ['api-key'],
+    load: async () => (await import('../commands/run.ts')).applyLineCommand('recreate'),
+  },
+  prune: {
+    group,
+    summary: 'List or delete resources that are no longer in the plan file',
+    details: 'Without a line or --all, only lists them. Needs no plan file.',
+    arguments: [{ ...line, usage: '[line]', help: 'delete the orphans of this line' }],
+    options: [flag('--all', 'delete the orphans of every line')],
+    examples: ['', '--all'],
+    load: async () => (await import('../commands/run.ts')).runCommand('prune'),
+  },
+  recover: {
+    group,
+    summary: 'Rebuild a damaged ledger from the latest valid receipt',
+    options: [flag('--yes', 'restore the ledger instead of showing a preview')],
+    examples: ['', '--yes'],
+    load: async () => (await import('../commands/run.ts')).runCommand('recover'),
+  },
+  'unsaved-state': {
+    group,
+    summary: 'Download a state that Terraform or OpenTofu failed to save',
+    arguments: [run, { ...line, field: 'other' }],
+    options: [required('-o, --output <file>', 'new file to write the state to; it holds secrets in plain text')],
+    examples: ['5d41402abc4b network -o errored.tfstate'],
+    access: 'read',
+    load: async () => (await import('../commands/unsaved-state.ts')).unsavedStateCommand,
+  },
+} satisfies Record<string, CommandSpec>;
