@@ -2,6 +2,7 @@ import { approvalCommands } from './command-specs/approval.ts';
 import { driftCommands } from './command-specs/drift.ts';
 import { inspectionCommands } from './command-specs/inspection.ts';
 import { installationCommands } from './command-specs/installation.ts';
+import { integrationCommands } from './command-specs/integration.ts';
 import { mainCommands } from './command-specs/main.ts';
 import { recoveryCommands } from './command-specs/recovery.ts';
 
@@ -13,6 +14,7 @@ export const commandTable = {
   ...inspectionCommands,
   ...installationCommands,
   ...recoveryCommands,
+  ...integrationCommands,
 };
 
 export type CommandName = keyof typeof commandTable;

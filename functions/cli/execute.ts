@@ -3,7 +3,7 @@ import { checkTarget } from './backends/check-target.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import type { CommandName } from './command-table.ts';
 import { commandTable } from './command-table.ts';
-import type { CommandHandler } from './commands/command.ts';
+import type { CommandHandler, FrontEndContext } from './commands/command.ts';
 import type { Context } from './model/context.ts';
 import type { Target } from './model/input.ts';
 import type { CommandResult } from './model/result.ts';
@@ -18,8 +18,8 @@ export type InputOf<Name extends CommandName> = Target & Parameters<Awaited<Retu
 export async function execute<Name extends CommandName>(name: Name, input: InputOf<Name>, context: Context): Promise<CommandResult> {
   const { access = 'write', load }: CommandSpec = commandTable[name];
   if (access !== 'files') await checkTarget(input, context.cwd, access);
-  const handler = (await load()) as CommandHandler<InputOf<Name>>;
-  return handler(input, { ...context, backend: selectBackend(name, input, context) });
+  const handler = (await load()) as CommandHandler<InputOf<Name>, FrontEndContext>;
+  return handler(input, { ...context, backend: selectBackend(name, input, context), execute: execute as FrontEndContext['execute'] });
 }
 
 /** Loads the implementation on first use, so that commands such as `validate` do not load the AWS SDK. */

@@ -2,17 +2,20 @@ import { readFileSync } from 'node:fs';
 import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
-import { resolveProjectFolder } from './checkout/project-folder.ts';
+import { resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
 import { findCommandName, parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
 import type { Context } from './model/context.ts';
-import { Interrupted, interruptedExit } from './model/interrupted.ts';
+import { Interrupted, interruptedExit, interruptedProblem } from './model/interrupted.ts';
 import { type Console, createConsole } from './output/console.ts';
 import { failureEnvelope } from './output/envelope.ts';
 import { withFlags } from './output/next-command.ts';
 import { printResult } from './output/print-result.ts';
 import { errorText } from './output/problem-text.ts';
 import { onInterrupt } from './signals.ts';
+
+/** The MCP server notices a closed pipe itself, and lets provider requests finish before it exits. */
+let outlivesReader = false;
 
 /** Parses the arguments, runs the command, prints the result and returns the exit code. */
 async function main(argv: readonly string[]): Promise<number> {
@@ -67,8 +70,9 @@ async function run(argv: readonly string[], console: Console, context: Context):
   // Loaded here so that --help and --version start fast.
   const [{ execute }, { followProxyVariables }] = await Promise.all([import('./execute.ts'), import('./proxy.ts')]);
   followProxyVariables(context.environment, console.note);
-  const { invocation, cwd } = resolveProjectFolder(context.cwd, parsed.invocation);
+  const { invocation, cwd } = resolveProjectFolder(resolveStartFolder(context.cwd, parsed.invocation), parsed.invocation);
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
+  outlivesReader = name === 'mcp';
   const result = await execute(name, invocation, { ...context, cwd });
   printResult(console, invocation, result);
   await result.stopped;
@@ -81,12 +85,10 @@ function reportFailure(command: CommandName | null, console: Console, json: bool
   return codes[problem.code].exit || 1;
 }
 
-function reportInterrupt(argv: readonly string[], console: Console, json: boolean, { run, hint: customHint }: Interrupted): number {
-  const message = run !== undefined ? `Stopped waiting for run ${run}.` : customHint === undefined ? 'Stopped before a run was started.' : 'Stopped waiting.';
-  const cancelHint = run === undefined ? '' : ` To abandon it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`;
-  const hint = addFlags(customHint ?? `The next plan or apply in this folder resumes any unfinished run.${cancelHint}`, argv);
-  if (json) console.document(failureEnvelope(findCommandName(argv), { code: 'INTERRUPTED', message, hint }));
-  else console.note(`${message} ${hint}`);
+function reportInterrupt(argv: readonly string[], console: Console, json: boolean, interrupted: Interrupted): number {
+  const problem = withHintFlags(interruptedProblem(interrupted), argv);
+  if (json) console.document(failureEnvelope(findCommandName(argv), problem));
+  else console.note(`${problem.message} ${problem.hint}`);
   return interruptedExit;
 }
 
@@ -99,6 +101,7 @@ process.stderr.on('error', exitOnBrokenPipe);
 
 /** A reader such as `head` may close the pipe early. */
 function exitOnBrokenPipe(error: NodeJS.ErrnoException): void {
+  if (outlivesReader) return;
   if (error.code === 'EPIPE') process.exit(0);
   throw error;
 }

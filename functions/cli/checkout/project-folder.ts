@@ -1,5 +1,6 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { planSpellings } from '../../../shared/plan/plan-path.ts';
 import type { Invocation } from '../model/input.ts';
 
@@ -31,6 +32,14 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'stateD
   const plan = invocation.plan === defaults.plan ? invocation.plan : relative(cwd, resolve(startFolder, invocation.plan));
   const stateDir = invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
   return { cwd, invocation: { ...invocation, plan: spelled(plan), stateDir, ...resolveFiles(invocation, startFolder) } };
+}
+
+/** Returns the folder that the search for the project starts in. @throws LockkeeperError USAGE */
+export function resolveStartFolder(cwd: string, { folder }: Pick<Invocation, 'folder'>): string {
+  if (folder === undefined) return cwd;
+  const path = resolve(cwd, folder);
+  if (existsSync(path) && statSync(path).isDirectory()) return path;
+  throw new LockkeeperError({ code: 'USAGE', message: `${path} is not a folder.`, hint: 'Name the folder that contains the plan file.' });
 }
 
 /** Makes file arguments absolute, except `-` for stdin. */

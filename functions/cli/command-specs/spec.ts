@@ -1,5 +1,5 @@
 import type { Option } from 'commander';
-import type { CommandHandler } from '../commands/command.ts';
+import type { CommandHandler, FrontEndContext } from '../commands/command.ts';
 import type { Invocation } from '../model/input.ts';
 
 export interface CommandSpec {
@@ -16,7 +16,7 @@ export interface CommandSpec {
    * `files` commands work on files, and check the target themselves if they need the backend.
    */
   readonly access?: 'write' | 'read' | 'files';
-  readonly load: () => Promise<CommandHandler<never>>;
+  readonly load: () => Promise<CommandHandler<never, FrontEndContext>>;
 }
 
 export interface Positional {

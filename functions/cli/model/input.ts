@@ -58,6 +58,8 @@ export interface Invocation extends SetupFlags {
   /** The drift document or stream that `ui` opens. */
   readonly driftFile?: string;
   readonly port?: number;
+  /** Replaces the working directory, which some MCP clients cannot set. */
+  readonly folder?: string;
   readonly engine?: Engine;
   readonly show?: readonly string[];
   readonly stream?: boolean;

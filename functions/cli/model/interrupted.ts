@@ -1,3 +1,5 @@
+import type { Problem } from '../../../shared/errors/error.ts';
+
 /** Thrown when the context's signal aborts a wait, as on Ctrl-C. */
 export class Interrupted extends Error {
   override readonly name = 'Interrupted';
@@ -15,6 +17,12 @@ export class Interrupted extends Error {
 
 export function throwIfInterrupted(signal: AbortSignal): void {
   if (signal.aborted) throw new Interrupted();
+}
+
+export function interruptedProblem({ run, hint }: Interrupted): Problem {
+  const message = run !== undefined ? `Stopped waiting for run ${run}.` : hint === undefined ? 'Stopped before a run was started.' : 'Stopped waiting.';
+  const cancelHint = run === undefined ? '' : ` To abandon it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`;
+  return { code: 'INTERRUPTED', message, hint: hint ?? `The next plan or apply in this folder resumes any unfinished run.${cancelHint}` };
 }
 
 /** The exit code after Ctrl-C: 128 + SIGINT. */

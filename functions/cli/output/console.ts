@@ -52,7 +52,7 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
   return {
     screen,
     result: (text) => out.write(text),
-    document: (value) => void stdout.write(`${JSON.stringify(redactor.maskJson(value), withoutUrlPasswords, 2)}\n`),
+    document: (value) => void stdout.write(`${maskedJson(value, redactor, 2)}\n`),
     note(text) {
       progress.clear();
       err.write(`${wrapLines(text, columnsOf(stderr))}\n`);
@@ -69,6 +69,9 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
     },
   };
 }
+
+export const maskedJson = (value: unknown, redactor: Redactor, indent?: number): string =>
+  JSON.stringify(redactor.maskJson(value), withoutUrlPasswords, indent);
 
 const withoutUrlPasswords = (_key: string, value: unknown): unknown => (typeof value === 'string' ? maskUrlPasswords(value) : value);
 

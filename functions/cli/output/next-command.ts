@@ -1,7 +1,9 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
+import { isPlainMap } from '../../../shared/errors/quoted.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Invocation } from '../model/input.ts';
+import type { Envelope } from './envelope.ts';
 
 /** The flags that a suggested command must repeat to act on the same state. */
 export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'stack' | 'local'> & Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan'>>;
@@ -47,15 +49,35 @@ export function withFlags(text: string, given: HintFlags): string {
   return text.replaceAll(suggestedCommand, (_whole, command: string, verb: string) => {
     const scope = scopedCommands.has(verb) && !/ --(env|branch|pr)\b/.test(command) ? scopeFlags(given) : '';
     const file = scopedCommands.has(verb) && !/ --plan\b/.test(command) ? planFlag(given) : '';
-    return `\`${command}${scope}${file}${/ --(sim|stack|state-dir)\b/.test(command) ? '' : targetFlags(given)}\``;
+    return `\`${command}${scope}${file}${/ --(sim|local|stack|state-dir)\b/.test(command) ? '' : targetFlags(given)}\``;
   });
+}
+
+/** Also fills in the code's default hint. */
+export const problemWithFlags = (problem: Problem, given: HintFlags): Problem => ({
+  ...problem,
+  hint: withFlags(problem.hint ?? codes[problem.code].hint, given),
+});
+
+/** The fields that lead to suggested commands. Others, such as `outputs`, hold the user's data. */
+const suggestionFields = ['error', 'receipt', 'lines', 'problem', 'manual', 'drift', 'warnings', 'message', 'hint', 'confirm'];
+
+/** Applies `withFlags` to JSON output. Without `--sim` or `--stack`, a suggested command would act on other state. */
+export function envelopeWithFlags(envelope: Envelope, given: HintFlags): Envelope {
+  function visit(value: unknown, field?: string): unknown {
+    if (typeof value === 'string') return field === 'confirm' ? `${value}${targetFlags(given)}` : withFlags(value, given);
+    if (Array.isArray(value)) return value.map((item) => visit(item));
+    if (!isPlainMap(value)) return value;
+    return { ...value, ...Object.fromEntries(suggestionFields.filter((name) => name in value).map((name) => [name, visit(value[name], name)])) };
+  }
+  return visit(envelope) as Envelope;
 }
 
 /** Applies `withFlags` to every message in a report. */
 export function reportWithFlags(report: RunReport, given: HintFlags): RunReport {
   const scoped = { ...given, ...scopeOfReport(report) };
   const text = (message: string): string => withFlags(message, scoped);
-  const problem = (one: Problem): Problem => ({ ...one, message: text(one.message), hint: text(one.hint ?? codes[one.code].hint) });
+  const problem = (one: Problem): Problem => ({ ...problemWithFlags(one, scoped), message: text(one.message) });
   return {
     ...report,
     ...(report.problem ? { problem: problem(report.problem) } : {}),

@@ -2,14 +2,15 @@ import type { Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import type { Console } from './console.ts';
 import { buildEnvelope } from './envelope.ts';
+import { envelopeWithFlags, type HintFlags } from './next-command.ts';
 import { errorText } from './problem-text.ts';
 
 /** Prints a command's result as text or as a JSON envelope. On a terminal, diagnostics come last so that they stay in view. */
-export function printResult(console: Console, { command, json }: Pick<Invocation, 'command' | 'json'>, result: CommandResult): void {
+export function printResult(console: Console, { command, json, ...flags }: Pick<Invocation, 'command' | 'json'> & HintFlags, result: CommandResult): void {
   const { screen } = console;
   const interactive = !json && screen.columns !== undefined;
   if (!interactive) printDiagnostics(console, result);
-  if (json) console.document(buildEnvelope(command, result));
+  if (json) console.document(envelopeWithFlags(buildEnvelope(command, result), flags));
   else for (const piece of result.pieces?.(screen) ?? [result.text(screen)]) console.result(piece);
   if (interactive) printDiagnostics(console, result);
 }

@@ -1,0 +1,60 @@
+import type { CallToolResult } from '@modelcontextprotocol/server';
+import { problemOf } from '../../../shared/errors/error.ts';
+import type { FrontEndContext } from '../commands/command.ts';
+import type { Context } from '../model/context.ts';
+import type { Input } from '../model/input.ts';
+import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
+import { maskedJson } from '../output/console.ts';
+import { buildEnvelope, type Envelope, failureEnvelope } from '../output/envelope.ts';
+import { envelopeWithFlags, problemWithFlags } from '../output/next-command.ts';
+import { createCallReporter, type SendProgress } from './call-reporter.ts';
+import type { Page, Pages } from './pages.ts';
+import { buildToolInput } from './tool-input.ts';
+import type { ToolName } from './tools.ts';
+
+/** What all calls to one server share. */
+export interface ServerState {
+  /** The flags that the server was started with. */
+  readonly launch: Input;
+  readonly context: FrontEndContext;
+  readonly pages: Pages;
+}
+
+export interface ToolCall {
+  readonly tool: ToolName;
+  readonly args: Readonly<Record<string, unknown>>;
+  /** Aborted when the client cancels or disconnects. */
+  readonly signal: AbortSignal;
+  readonly sendProgress: SendProgress;
+}
+
+const needsPerson: ReadonlySet<string> = new Set(['ENV_NOT_APPROVED', 'MANUAL_STEP_PENDING', 'DRIFT_CHANGED', 'ADOPT_REQUIRED', 'FROZEN']);
+
+/** Runs a command for an agent. Failures become error envelopes, as with `--json`. */
+export async function callTool(call: ToolCall, server: ServerState): Promise<CallToolResult> {
+  // stdin and stdout carry the protocol, so commands do not get them.
+  const { cwd, environment, redactor, log, version } = server.context;
+  const reporter = createCallReporter(server.context, call.sendProgress);
+  const page = await runCommand(call, server, { cwd, environment, redactor, log, version, reporter, signal: call.signal });
+  const notes = [...reporter.end()];
+  if (!page.ok && needsPerson.has(page.error.code)) notes.push('This needs a person. Give them the suggested command, and do not run it yourself.');
+  if (page.truncated) notes.push('This result is incomplete. To read on, call show with a cursor from `truncated`.');
+  const texts = [JSON.stringify(page), ...(notes.length > 0 ? [notes.join('\n')] : [])];
+  return { content: texts.map((text) => ({ type: 'text', text })), structuredContent: page, isError: !page.ok };
+}
+
+async function runCommand({ tool, args }: ToolCall, { launch, pages, context: { execute } }: ServerState, context: Context): Promise<Page> {
+  const firstPage = (envelope: Envelope): Page => pages.first(JSON.parse(maskedJson(envelope, context.redactor)) as Envelope);
+  let flags = launch;
+  try {
+    const { cursor, ...input } = buildToolInput(tool, args, launch, context.cwd);
+    if (cursor !== undefined) return pages.next(cursor);
+    flags = input;
+    return firstPage(envelopeWithFlags(buildEnvelope(tool, await execute(tool, input, context)), input));
+  } catch (error) {
+    const problem = problemWithFlags(error instanceof Interrupted ? interruptedProblem(error) : problemOf(error), flags);
+    if (error instanceof Interrupted) context.reporter.note(`${problem.message} ${problem.hint}`);
+    else context.log(`${tool} failed`, error);
+    return firstPage(failureEnvelope(tool, problem));
+  }
+}
