@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decisionCommands, type HintFlags, withFlags } from './next-command.ts';
+import { decisionCommands, envelopeWithFlags, type HintFlags, withFlags } from './next-command.ts';
 
 const digest = '3f2a9c81e4d0b6a7'.repeat(4);
 
@@ -41,4 +41,19 @@ it('adds --plan even if the command has scope flags', () => {
     '`lockkeeper reconcile site --branch feat --plan other.plan.yaml --sim`, `lockkeeper plan --plan this.yaml --sim`, `lockkeeper log 3f2a --sim`',
   );
   expect(withFlags('`lockkeeper plan`', { ...flags, plan: 'release.plan.yaml' })).toBe('`lockkeeper plan --sim`');
+});
+
+it.each<[Partial<HintFlags>, string]>([
+  [{ sim: true }, ' --sim'],
+  [{ local: true }, ' --local'],
+  [{ stack: 'Lockkeeper' }, ' --stack Lockkeeper'],
+])('adds %j once to the commands in JSON output, and not to a line’s outputs', (typed, flags) => {
+  const envelope = (added: string) => {
+    const problem = { code: 'DRIFT_CHANGED', message: 'Changed.', hint: `Run \`lockkeeper reconcile web --pr 1${added}\`.` };
+    const manual = { confirm: `lockkeeper confirm dns --pr 1${added}` };
+    const lines = [{ problem, manual, outputs: { message: '`lockkeeper apply`' } }];
+    const warnings = [{ hint: `\`lockkeeper runs${flags}\`` }];
+    return { ok: false, command: 'apply', error: problem, manual: [manual], receipt: { lines }, warnings } as const;
+  };
+  expect(envelopeWithFlags(envelope(''), { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual(envelope(flags));
 });
