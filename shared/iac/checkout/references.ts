@@ -6,8 +6,11 @@
 export interface Reference {
   /** Relative, with `*` and `**`. */
   readonly pattern: string;
-  /** `module`: a module source. `files`: a `fileset`, which takes no folder. `word`: probably not a path, such as a name or a tag. */
-  readonly kind: 'path' | 'module' | 'files' | 'word';
+  /**
+   * `module`: a module source. `files`: a `fileset`, which takes no folder. `word`: probably not a path, such as a name or a tag. `guess`: has a
+   * computed start and ends like a path, but could be a URL.
+   */
+  readonly kind: 'path' | 'module' | 'files' | 'word' | 'guess';
 }
 
 const ownFolder = String.raw`(?:\bpath\.(?:module|root|cwd)\b|\b__dirname\b|\bpulumi\.cwd\b|\bget_(?:\w*terragrunt_dir|repo_root|path_to_repo_root)\(\)|dirname\(find_in_parent_folders\([^()]*\)\))`;
@@ -31,17 +34,36 @@ function simplified(text: string): string {
     .replace(/\bbasename\(\s*"[^"\n]*"\s*\)|\b(?:split|join)\(\s*"\."/g, '')
     .replace(/\$\{\s*"([^"\n]*)"\s*\}/g, '$1')
     .replace(/\b(?:join|resolve)\((?:["'][^"'\n]*["'],\s*)+["']/gi, (call) => call.replace(/["'],\s*["']/g, '/').replaceAll('"', call.slice(-1)))
-    .replace(/\bformat\(\s*"%s([^"\n]*)",\s*"([^"\n]*)"/g, 'format("$2$1"');
+    .replace(/\bjoin\(\s*"\/"\s*,\s*\[([^[\]()]*)\]\s*,?\s*\)/g, (_, items: string) => joined(items))
+    .replace(/\bformat\(\s*"([^"\n%]*)%s([^"\n]*)",\s*"([^"\n]*)"/g, 'format("$1$3$2"');
 }
+
+function joined(items: string): string {
+  const steps = items.match(/"[^"\n]*"|[^\s,][^,\n]*/g) ?? [];
+  return `"${steps.map((step) => (step.startsWith('"') ? step.slice(1, -1) : `\${${step}}`)).join('/')}"`;
+}
+
+const blockStart = /^[ \t]*(locals|module|resource|data|variable|output|provider|terraform|inputs\s*=)(?:\s+"[^"\n]*")*\s*\{/gm;
+const isInLocals = (before: string): boolean => [...before.matchAll(blockStart)].at(-1)?.[1] === 'locals';
 
 /** A local that only starts other paths, as `repo = "../.."` does, is not a use of its whole folder. */
 function withLocalsInlined(original: string): string {
   let text = original;
-  for (const [definition, name, value = ''] of original.matchAll(/(?<![\w-])([\w-]+)\s*=\s*"(\.[^"\n$]*)"(?=[ \t]*[\r\n}])/g)) {
-    const inlined = text.replaceAll(`\${local.${name}}`, value);
-    if (inlined !== text && !new RegExp(String.raw`\blocal\.${name}\b`).test(inlined)) text = inlined.replace(definition, '');
+  for (const { 0: definition, 1: name, 2: value = '', index } of original.matchAll(/(?<![\w-])([\w-]+)\s*=\s*"(\.[^"\n$]*)"(?=[ \t]*[\r\n}])/g)) {
+    const inlined = text.replaceAll(`\${local.${name}}`, value).replaceAll(`dirname(local.${name})`, `"${value}/.."`);
+    if (inlined === text || inlined.length > original.length + maxGrowth || !isInLocals(original.slice(0, index))) continue;
+    text = new RegExp(String.raw`\blocal\.${name}\b`).test(inlined) ? inlined : inlined.replace(definition, '');
   }
   return text;
+}
+
+/** Locals that repeat each other grow exponentially when inlined. */
+const maxGrowth = 256 * 1024;
+
+/** Each pass resolves one level of nested calls and locals. */
+function folded(text: string, passes = 8): string {
+  const next = withLocalsInlined(simplified(text));
+  return next === text || passes === 1 ? next : folded(next, passes - 1);
 }
 
 /** @param text without comments; of a Terraform module, all of its files together. */
@@ -51,7 +73,7 @@ export function referencesIn(text: string): Reference[] {
     found.push({ kind, pattern: patternOf(path) });
     return '';
   };
-  const lines = withLocalsInlined(simplified(text))
+  const lines = folded(text)
     .replace(/\bfileset\(\s*"([^"\n]*)"\s*,\s*"([^"\n]*)"\s*,?\s*\)/g, (_, folder, glob) => take('files', `${folder}/${glob}`))
     .replace(/\b(?:source|config_path)"?\s*[=:]\s*"(\.[^"\n]*)"/g, (_, source) => take('module', source))
     .split('\n');
@@ -74,12 +96,16 @@ export function referencesIn(text: string): Reference[] {
 
 const interpolation = /\$\{((?:[^{}]|\{[^{}]*\})*)\}/g;
 
+/** The expressions of a template or heredoc that read files. They are evaluated even on lines that look like comments. */
+export const fileExpressionsIn = (template: string): string[] =>
+  (template.match(/(?<=[$%]\{)(?:[^{}]|\{[^{}]*\})*/g) ?? []).filter((expression) => /\b(?:template)?file\w*\(/.test(expression));
+
 function kindOf(token: string, isAboutFiles: boolean): Reference['kind'] | undefined {
   if (/^(?:\.\/|\.\.(?:\/|$))/.test(token)) return 'path';
   const pattern = patternOf(token);
   if (token.startsWith('/') || token.length > 4096 || !/[\p{L}\d]|^\.$/u.test(pattern)) return undefined;
   if (isAboutFiles) return 'path';
-  if (pattern.startsWith('*')) return undefined;
+  if (pattern.startsWith('*')) return /\/\.\.\/|\/.*\.\w+$/.test(pattern) ? 'guess' : undefined;
   return /\/|\.\w/.test(token) ? 'path' : 'word';
 }
 

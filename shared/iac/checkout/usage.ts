@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
 import type { Gap } from './checkout.ts';
-import { type Reference, referencesIn, withoutComments } from './references.ts';
+import { possiblePaths } from './possible-paths.ts';
+import { fileExpressionsIn, type Reference, referencesIn, withoutComments } from './references.ts';
 import { foldersUp, matchPaths, resolvePath, type SourceTree } from './tree.ts';
 
 export type Stack = Pick<ToolWork, 'tool' | 'root' | 'variables' | 'backendConfig' | 'environment' | 'destroys'>;
@@ -18,6 +19,8 @@ interface Walk extends Usage {
   readonly root: string;
   /** Whether to follow data files and folders too. */
   readonly exhaustive: boolean;
+  /** Whether to follow uncertain references too. */
+  readonly speculative: boolean;
   readonly modules: Set<string>;
   readonly used: Set<string>;
   /** Paths that a plain word happens to name. */
@@ -33,17 +36,25 @@ const scriptFile = /\.(?:sh|bash|py|rb|[cm]?[jt]s)$/;
 export const runsPrograms = /"local-exec"|\bdata\s+"?external\b|"external"\s*:|\brun_cmd\(|_hook\s+"/;
 
 /** Follows links, local modules and mentioned paths from a stack's folder. `extraText` is read as if the root contained it. */
-export const analyzeUsage = (tree: SourceTree, stack: Stack, extraText = ''): Usage => walkStack(tree, stack, extraText, tree.gaps.size > 0);
+export const analyzeUsage = (tree: SourceTree, stack: Stack, extraText = ''): Usage =>
+  walkStack(tree, stack, extraText, { exhaustive: tree.gaps.size > 0, speculative: false });
 
-/** Like {@link analyzeUsage}, and also lists every module, folder and data file that the stack mentions. */
+/** Like {@link analyzeUsage}, and also lists every module, folder and data file that the stack may use. */
 export function analyzeAllUsage(tree: SourceTree, stack: Stack): Usage & { readonly used: readonly string[] } {
-  const { gaps, texts, modules, used } = walkStack(tree, stack, '', true);
+  const walk = walkStack(tree, stack, '', { exhaustive: true, speculative: true });
+  if (stack.tool !== 'pulumi') followTemplates(walk);
+  const { gaps, texts, modules, used } = walk;
   return { gaps, texts, used: [...modules, ...used] };
 }
 
-function walkStack(tree: SourceTree, { tool, root: line, variables, backendConfig, environment }: Stack, extraText: string, exhaustive: boolean): Walk {
+function walkStack(
+  tree: SourceTree,
+  { tool, root: line, variables, backendConfig, environment }: Stack,
+  extraText: string,
+  mode: Pick<Walk, 'exhaustive' | 'speculative'>,
+): Walk {
   const root = resolvePath(tree, '.', line.path) ?? line.path;
-  const walk: Walk = { tree, root, exhaustive, gaps: new Set(), texts: new Map(), modules: new Set(), used: new Set(), named: new Set() };
+  const walk: Walk = { tree, root, ...mode, gaps: new Set(), texts: new Map(), modules: new Set(), used: new Set(), named: new Set() };
   if (isGap(walk, root)) return walk;
   if (tool === 'pulumi') useProgram(walk);
   else useRoot(walk, line.varFiles);
@@ -101,16 +112,45 @@ function read(walk: Walk, folder: string, name: string): string {
   return text;
 }
 
-function follow(walk: Walk, text: string, folders: readonly string[]): void {
-  const runs = runsPrograms.test(text);
-  for (const { pattern, kind } of referencesIn(text))
-    for (const path of [...new Set(folders)].flatMap((folder) => matchPaths(walk.tree, folder, pattern))) {
-      useAs(walk, path, kind);
-      const file = walk.tree.files.get(path);
-      if (file === undefined || kind === 'word' || walk.texts.has(path)) continue;
-      const holdsPaths = path.endsWith('.hcl') || (valuesFile.test(path) && walk.exhaustive && file.body.length < 256 * 1024);
-      if (holdsPaths || (runs && (file.executable || scriptFile.test(path)))) follow(walk, read(walk, '.', path), [posix.dirname(path), walk.root]);
+function follow(walk: Walk, text: string, folders: readonly string[], isScript = false): void {
+  const runs = runsPrograms.test(text) || (isScript && walk.speculative);
+  for (const reference of referencesIn(text))
+    for (const path of pathsOf(walk, [...new Set(folders)], reference)) {
+      useAs(walk, path, reference.kind);
+      if (reference.kind === 'word') continue;
+      followFile(walk, path, runs);
+      // A module's source can come from a variable.
+      if (walk.speculative && /\/.*\w\/?$/.test(reference.pattern) && namesIn(walk, path, moduleFile).length > 0) useModule(walk, path);
     }
+}
+
+function pathsOf({ tree, speculative }: Walk, folders: readonly string[], { pattern, kind }: Reference): string[] {
+  if (speculative) return possiblePaths(tree, folders, pattern);
+  return kind === 'guess' ? [] : folders.flatMap((folder) => matchPaths(tree, folder, pattern));
+}
+
+/** @param runs whether the text that mentions the file runs programs. */
+function followFile(walk: Walk, path: string, runs: boolean): void {
+  const file = walk.tree.files.get(path);
+  if (file === undefined || walk.texts.has(path)) return;
+  const isInclude = path.endsWith('.hcl');
+  const isScript = runs && (file.executable || scriptFile.test(path));
+  const holdsValues = valuesFile.test(path) && walk.exhaustive && file.body.length < 256 * 1024;
+  // Terragrunt's functions return the unit's folder or one above it, wherever the included file is.
+  const bases = isInclude && walk.speculative ? foldersUp(walk.root) : [walk.root];
+  if (isInclude || isScript || holdsValues) follow(walk, read(walk, '.', path), [posix.dirname(path), ...bases], isScript);
+}
+
+/** Any file that the stack uses can be a template that reads further files. */
+function followTemplates(walk: Walk, seen = new Set<string>()): void {
+  const { tree, root, modules, used } = walk;
+  const paths = new Set([...modules, ...used].filter((path) => !seen.has(path)).flatMap((path) => [path, ...matchPaths(tree, path, '**')]));
+  for (const path of paths) {
+    seen.add(path);
+    const expressions = fileExpressionsIn(new TextDecoder().decode(tree.files.get(path)?.body));
+    if (expressions.length > 0) follow(walk, expressions.join('\n'), [posix.dirname(path), root]);
+  }
+  if (paths.size > 0) followTemplates(walk, seen);
 }
 
 function useAs(walk: Walk, path: string, kind: Reference['kind']): void {

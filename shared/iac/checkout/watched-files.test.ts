@@ -36,6 +36,7 @@ test.each<[string, Files, Partial<Stack>?, string[]?]>([
   ['live/s3.tfbackend', {}, { backendConfig: ['../s3.tfbackend'] }],
   ['data.csv', {}, { variables: { input: '../../data.csv' } }],
   ['extra/x/y.sql', { 'extra/z.sql': '' }, {}, ['../../extra/**/*.sql']],
+  ['extra/x/y.sql', { 'extra/z.sql': '' }, {}, ['../../extra/**.sql']],
   ['root.hcl', { 'live/a/terragrunt.hcl': 'include { path = find_in_parent_folders("root.hcl") }' }, { tool: 'terragrunt' }],
   ['modules/m/main.tf', { 'live/a/terragrunt.hcl': 'terraform { source = "${get_repo_root()}/modules//m" }' }, { tool: 'terragrunt' }],
   [
@@ -55,6 +56,68 @@ test.each<[string, Files, Partial<Stack>?, string[]?]>([
   );
   expect(new Set(results.slice(0, 3)).size).toBe(3);
   expect(results[3]).toBe(results[2]);
+});
+
+const reads = (path: string, more = ''): Files => main(`${more}\noutput "o" { value = file(${path}) }`);
+const nestedModule = {
+  'modules/m/main.tf': 'module "n" { source = "../n" }',
+  'modules/n/main.tf': 'locals { x = file("${path.module}/../../data/eu/x.json") }',
+};
+
+test.each<[string, Files]>([
+  ['a template', { ...main('locals { t = templatefile("t.tftpl", {}) }'), 'live/a/t.tftpl': '# ${file("../../data/eu/x.json")}' }],
+  [
+    'nested templates with computed names',
+    { 'live/a/t': '${templatefile("../../t/${name}", {})}', 't/u': '%{ for x in jsondecode(file(\n"../../data/eu/x.json"\n)) }' },
+  ],
+  ['a heredoc line that looks like a comment', main('locals {\n t = <<E\n# ${filemd5("../../data/eu/x.json")}\nE\n}')],
+  ['a variable that contains a slash', reads('"../../data/${var.name}.json"')],
+  ['fileset alternatives', main('locals { f = fileset("../../data", "{eu/x,us/y}.json") }')],
+  ['join', reads('join("/", [\n path.module, "..", "..",\n "data", var.region, "x.json",\n])')],
+  ['format', reads('format("%s/%s/%s/data/eu/x.json", path.module, "..", "..")')],
+  ['nested dirname', reads('"${dirname(dirname(abspath(path.module)))}/${var.file}"')],
+  ['dirname of a local', reads('"${dirname(local.live)}/${var.file}"', 'locals { live = dirname(path.cwd) }')],
+  ['a chain of locals', reads('"${local.c}/${var.file}"', 'locals {\n c = "${local.b}/../data"\n b = "${local.a}/.."\n a = path.module\n}')],
+  ['an argument named like a local', reads('"${local.dir}/y"', 'module "m" {\n dir = "../../data"\n}\nlocals {\n dir = "./files"\n}')],
+  ['a computed start', reads('"${data.external.git.result.top}/data/eu/x.json"')],
+  ['a computed start in a local', reads('local.x', 'locals { x = "${var.base}/../data/eu/x.json" }')],
+  [
+    'an argument that is relative to the module',
+    { ...main('module "m" {\n source = "../../m"\n f = "../data/eu/x.json"\n}'), 'm/main.tf': 'locals { x = file("${path.module}/${var.f}") }' },
+  ],
+  ['JSON syntax', { 'live/a/x.tf.json': JSON.stringify({ locals: { x: '${file("${path.module}/../../data/eu/x.json")}' } }) }],
+  ['a module source in a variable', { ...main('variable "m" { default = "../../modules/m" }\nmodule "m" { source = var.m }'), ...nestedModule }],
+  [
+    'a Terragrunt include in another folder',
+    {
+      'live/a/terragrunt.hcl': 'include { path = "${get_repo_root()}/common/app.hcl" }',
+      'common/app.hcl': 'terraform { source = "${get_repo_root()}/modules//m" }',
+      ...nestedModule,
+    },
+  ],
+  [
+    'a script that another script runs',
+    { ...main('provisioner "local-exec" { command = "sh a.sh" }'), 'live/a/a.sh': '. ../../bin/b.sh', 'bin/b.sh': 'cat ../../data/eu/x.json' },
+  ],
+])('watches a file that is read through %s', (_, files) => {
+  const results = [{}, { 'data/eu/x.json': '1' }, { 'data/eu/x.json': '2' }].map((edit) => JSON.stringify(watch({ ...files, ...edit })));
+  expect(new Set(results).size).toBe(3);
+});
+
+test.each([
+  '"${var.folder}/${var.name}.json"',
+  '"${path.module}/${var.name}.json"',
+  '"${path.module}/missing.json"',
+  '"${dirname(dirname(path.cwd))}/data/x.json"',
+  'join("/", [path.module, "..", "..", "data", var.name])',
+])('%s does not watch the files of other stacks', (path) => {
+  expect(watch({ ...reads(path), 'live/b/missing.json': '1' })).toEqual(watch(reads(path)));
+});
+
+test('a link that only a wildcard matches is watched', () => {
+  const linked = (to: string): WatchedFiles =>
+    watch({ ...reads('"../../env/${var.e}.json"'), 'env/a.json': '1', 'env/b.json': '2', 'env/prod.json': `->${to}` });
+  expect(linked('a.json')).not.toEqual(linked('b.json'));
 });
 
 test('pointing a link at another watched file changes the digest', () => {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import type { WatchedFiles } from '../../model/run/run-line.ts';
+import { matchAcrossFolders } from './possible-paths.ts';
 import { referencesIn, withoutComments } from './references.ts';
 import { foldersUp, matchPaths, resolvePath, type SourceTree } from './tree.ts';
 import { analyzeAllUsage, programFile, type Stack } from './usage.ts';
@@ -28,19 +29,24 @@ export function digestFiles({ files }: SourceTree, paths: Iterable<string>): str
 export function watchFiles(tree: SourceTree, stack: Stack, patterns: readonly string[]): WatchedFiles {
   const root = resolvePath(tree, '.', stack.root.path) ?? stack.root.path;
   if (!tree.folders.has(root)) return { reason: `${stack.root.path} is not a folder in the commit` };
-  const unmatched = patterns.find((pattern) => matchPaths(tree, root, pattern).flatMap((path) => expand(tree, path)).length === 0);
+  const unmatched = patterns.find((pattern) => matchAcrossFolders(tree, root, pattern).flatMap((path) => expand(tree, path)).length === 0);
   if (unmatched !== undefined) return { reason: `\`${unmatched}\` matches no file. Patterns are relative to ${stack.root.path}` };
   const { used, texts, gaps } = analyzeAllUsage(tree, stack);
-  const listed = [...patterns.flatMap((pattern) => matchPaths(tree, root, pattern)), ...findUp(tree, root, versionFile)];
+  const listed = [...patterns.flatMap((pattern) => matchAcrossFolders(tree, root, pattern)), ...findUp(tree, root, versionFile)];
   const paths = new Set([root, ...used, ...texts.keys(), ...listed].flatMap((path) => expand(tree, path)));
   if (stack.tool === 'pulumi') addProgramFiles(tree, root, paths);
   const gap = [...gaps][0]?.path ?? [...paths].find((path) => tree.gaps.has(path));
   if (gap !== undefined) return { reason: `the content of ${gap.slice(0, 200)} is unavailable` };
-  const text = [...texts.values(), JSON.stringify(stack), ...listed, ...patterns].join('\n');
-  // The paths are resolved, so they do not show a link that now points to another watched file.
-  for (const { path, link } of tree.files.values())
-    if (link !== undefined && (paths.has(posix.dirname(path)) || text.includes(posix.basename(path)))) paths.add(path);
+  addLinks(tree, paths);
+  const text = [...texts.values(), JSON.stringify(stack)].join('\n');
   return { digest: digestFiles(tree, paths), ...(/rev-parse\b[^)\]]{0,80}\bHEAD\b/.test(text) ? { readsCommit: true } : {}) };
+}
+
+/** The paths are resolved, so they do not show a link that now points to another watched file. */
+function addLinks(tree: SourceTree, paths: Set<string>): void {
+  const targets = new Set([...paths].flatMap(foldersUp));
+  for (const { path, link } of tree.files.values())
+    if (link !== undefined && (paths.has(posix.dirname(path)) || targets.has(resolvePath(tree, '.', path) ?? path))) paths.add(path);
 }
 
 /** A file, or a folder with everything in it. */
