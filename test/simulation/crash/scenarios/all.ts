@@ -7,7 +7,7 @@ import { parents } from './parents.ts';
 import { redeploy } from './redeploy.ts';
 import { again, destroy, firstApply, renewal, rollback, takeover, update } from './releases.ts';
 import { restore, undoRestore } from './restore.ts';
-import { stack, stackDestroy, stackUpdate } from './stack.ts';
+import { stack, stackDestroy, stackUpdate, stackWhenChanged } from './stack.ts';
 import { upgrade } from './upgrade.ts';
 import { waiting } from './waiting.ts';
 
@@ -33,4 +33,5 @@ export const scenarios: readonly CrashScenario[] = [
   upgrade,
   restore,
   undoRestore,
+  stackWhenChanged,
 ];

@@ -5,7 +5,7 @@ import { stackLine, stacksPolicy, withRoot } from '../../../support/harness/stac
 import { type FakeStacks, fakeStacks } from '../../../support/ports/fake-stacks.ts';
 import { withSensitiveOp } from '../../property/observed-harness.ts';
 import { pullHook } from '../hooks.ts';
-import { type CrashScenario, close, newest, togglePullRequest } from '../scenario.ts';
+import { type CrashScenario, close, newest, release, togglePullRequest } from '../scenario.ts';
 import type { Simulator, SimulatorOptions } from '../simulator.ts';
 import { type ToolWatch, watchTools } from '../tool-watch.ts';
 import { applied, isComplete } from './releases.ts';
@@ -32,8 +32,8 @@ function runTools(simulator: Simulator): void {
   toolsOf.set(simulator, { stacks, watch: watchTools(harness) });
 }
 
-const plan = (value: string) => [
-  stackLine('net', { a: value, b: { secret: 'env://DATABASE_URL' } }, { outputs: ['a'] }),
+const plan = (value: string, params: object = {}) => [
+  stackLine('net', { a: value, b: { secret: 'env://DATABASE_URL' } }, { outputs: ['a'], ...params }),
   { id: 'app', things: { app: { from: 'net.a' } } },
 ];
 
@@ -86,6 +86,41 @@ export const stackUpdate: CrashScenario = {
   },
   play: changed('2'),
   after: (simulator, befallen) => [...isComplete(simulator, befallen), ...(befallen.mayFail || befallen.overtaken ? [] : holds(simulator, '2'))],
+  closed,
+  where: where('two'),
+};
+
+/** Releases a commit whose stack has `when_changed`, and returns the number of tool jobs that it took. */
+async function releaseWatched(simulator: Simulator, commit: string, value: string): Promise<number> {
+  const { harness } = simulator;
+  const before = harness.runner.began.length;
+  harness.code.commit(commitOf(commit), 'infra/net/main.tf', '');
+  harness.pull(7, commit, plan(value, { when_changed: true }));
+  await release(simulator, where(commit));
+  return harness.runner.began.length - before;
+}
+
+/** Whatever the fault, the baseline of the first commit must not survive a write, and a complete run must leave its own. */
+async function checkBaseline(simulator: Simulator): Promise<string[]> {
+  const repeated = newest(simulator)?.outcome === 'complete' ? await releaseWatched(simulator, 'repeat', '2') : 0;
+  await releaseWatched(simulator, 'revert', '1');
+  const reverted = holds(simulator, '1');
+  await releaseWatched(simulator, 'two', '2');
+  return [...(repeated > 0 ? ['I3: an unchanged stack ran its tool'] : []), ...reverted, ...holds(simulator, '2')];
+}
+
+export const stackWhenChanged: CrashScenario = {
+  name: 'stack-when-changed',
+  about: 'A commit updates a stack with `when_changed`, the next one skips it, and a revert applies it again.',
+  world,
+  overtake: (simulator) => togglePullRequest(simulator, where('two')),
+  async before(simulator) {
+    runTools(simulator);
+    await applied(plan('1'), 'unwatched')(simulator);
+    await releaseWatched(simulator, 'one', '1');
+  },
+  play: async (simulator) => void (await releaseWatched(simulator, 'two', '2')),
+  after: async (simulator, befallen) => [...isComplete(simulator, befallen), ...(befallen.overtaken ? [] : await checkBaseline(simulator))],
   closed,
   where: where('two'),
 };
