@@ -116,9 +116,11 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   return pollApply({ ...owned, ledger: await saveEntry(owned, entry) });
 }
 
-/** An unchanged stack still runs the tool once if the ledger lacks its entry, or a current baseline for `when_changed`. */
-const isRecorded = ({ ledger, hand, run }: StackApplyContext): boolean =>
-  entryOf(ledger, hand.identity) !== undefined && (!isWatched(hand) || ledger.external?.run === run.id);
+/** An unchanged stack still runs the tool once if its entry is missing, is an orphan, or lacks a current baseline for `when_changed`. */
+function isRecorded({ ledger, hand, run }: StackApplyContext): boolean {
+  const entry = entryOf(ledger, hand.identity);
+  return entry !== undefined && !entry.orphan && (!isWatched(hand) || ledger.external?.run === run.id);
+}
 
 /** The stack was approved as pending. The next round plans it. */
 async function waitEnded({ ports, run, line: { spec } }: StackApplyContext): Promise<JobOutcome> {

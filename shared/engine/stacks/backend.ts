@@ -1,3 +1,4 @@
+import { together } from '../../errors/together.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { scopeKey } from '../../table/keys.ts';
@@ -14,7 +15,7 @@ export async function withPolicyBackend({ ports, run }: Pick<InspectContext, 'po
   const backend = given.backends[run.environment] ?? 'default';
   const stack = { ...hand.stack, root: { ...hand.stack.root, backend } };
   const suffixed = { ...hand, stack, identity: stackIdentity(identity.adapter, identity.account, stack) };
-  const [plainClaim, suffixedClaim] = await Promise.all([readClaim(ports, identity), readClaim(ports, suffixed.identity)]);
+  const [plainClaim, suffixedClaim] = await together([readClaim(ports, identity), readClaim(ports, suffixed.identity)]);
   if (plainClaim?.scope === runScope(run)) return hand;
   if (suffixedClaim !== undefined) return suffixed;
   const isOwnedIn = (environment: string): boolean =>

@@ -1,4 +1,5 @@
 /** A stack can read another one through remote state, data sources or stack references, so its plan is valid only once that one is applied. */
+import { together } from '../../errors/together.ts';
 import { isWrite } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { isScan } from '../../model/run/run-kind.ts';
@@ -9,7 +10,7 @@ import type { InspectContext } from '../inspect/context.ts';
 type Linked = Pick<InspectContext, 'ports' | 'run' | 'line'>;
 
 async function upstreamOf({ ports, run, line }: Linked): Promise<RunLine[]> {
-  const found = await Promise.all((line.spec.links?.upstream ?? []).map((id) => readRunLine(ports.table, run.id, id)));
+  const found = await together((line.spec.links?.upstream ?? []).map((id) => readRunLine(ports.table, run.id, id)));
   return found.filter((one) => one !== undefined);
 }
 

@@ -1,4 +1,5 @@
 /** `when_changed`: a successful apply records a baseline, and later runs skip the tool while their inputs match it. */
+import { together } from '../../errors/together.ts';
 import { defaultVersions } from '../../iac/values/version.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
@@ -51,10 +52,12 @@ export async function createBaseline(
 /** The line's result with the recorded outputs, or undefined if the tool has to run. */
 export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Promise<JobOutcome | undefined> {
   const { ports, run, scope, line, op, ledger } = job;
-  const applied = entryOf(ledger, resolved.identity)?.stack;
+  const entry = entryOf(ledger, resolved.identity);
+  // Only an apply clears the orphan mark of a restored line. Until then, a prune would destroy the stack.
+  const applied = entry?.orphan ? undefined : entry?.stack;
   if (!isWatched(resolved) || needsLiveState(job) || !applied?.baseline || !ledger?.external) return undefined;
   const { inputs, sealed } = applied.baseline;
-  const [current, claim] = await Promise.all([fingerprintInputs(job, resolved, ledger.external), readClaim(ports, resolved.identity)]);
+  const [current, claim] = await together([fingerprintInputs(job, resolved, ledger.external), readClaim(ports, resolved.identity)]);
   if (compareFingerprints(inputs, current) !== 'same' || claim?.scope !== scope || claim.line !== line.spec.id) return undefined;
   if (encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return undefined;
   const stored = storeStackOutputs(ports, op, line.spec, JSON.parse(decrypt(ports.keys.sealing, sealed, outputsContext(resolved))));
@@ -81,7 +84,7 @@ function needsLiveState({ run, line }: Context): boolean {
 /** @param lastJob the line's latest job that could write. Its record is saved before it starts, so any later apply or destroy voids the baseline. */
 async function fingerprintInputs(job: Context, { stack, given }: ResolvedStack, lastJob: ToolRecord): Promise<Fingerprint> {
   const { watched, env, planRole, applyRole } = given;
-  const [upstream, versions] = await Promise.all([upstreamWrites(job), toolVersions(job, stack)]);
+  const [upstream, versions] = await together([upstreamWrites(job), toolVersions(job, stack)]);
   const inputs = {
     watched,
     commit: watched && 'readsCommit' in watched ? job.run.commit : null,
@@ -98,7 +101,7 @@ async function fingerprintInputs(job: Context, { stack, given }: ResolvedStack, 
 
 /** Taken from the ledger, because an upstream stack may have changed in a run that never reached this one. */
 async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]> {
-  const lines = await Promise.all((line.spec.links?.upstream ?? []).map((id) => readLedgerLine(ports.table, scope, id)));
+  const lines = await together((line.spec.links?.upstream ?? []).map((id) => readLedgerLine(ports.table, scope, id)));
   const entries = lines.flatMap((one) => one?.entries ?? []);
   return entries.map(({ key, updatedBy, stack }) => JSON.stringify([key, updatedBy, stack?.state?.lineage, stack?.state?.serial])).sort();
 }
@@ -107,5 +110,5 @@ async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]
 function toolVersions({ ports }: Context, { tool, version }: StackLine): Promise<string[]> {
   const engines: Tool[] = tool === 'terragrunt' ? ['terraform', 'tofu'] : [];
   const unpinned = version === undefined ? [tool, ...engines] : engines;
-  return Promise.all(unpinned.map(async (one) => (await ports.tools?.installedVersion?.(one)) ?? defaultVersions[one]));
+  return together(unpinned.map(async (one) => (await ports.tools?.installedVersion?.(one)) ?? defaultVersions[one]));
 }

@@ -101,6 +101,29 @@ test.each<[string, Partial<StackHarness>]>([
   expect([...self.state().live.values()]).toEqual(['1', '1']);
 });
 
+test.each([
+  ['skipped', false],
+  ['approved as unchanged', true],
+])('a restored line that could be %s is no longer an orphan', async (_, isGated) => {
+  const self = createStackHarness();
+  const both = [...net, watched('app', undefined, { when_changed: !isGated })];
+  const hasOrphan: boolean[] = [];
+  for (const lines of [both, net, both]) {
+    const name = commit(self, lines);
+    const run = await (isGated ? runAwaitingApproval(self.harness, lines, name) : self.harness.release(7, name, lines));
+    expect(run.phase === 'awaiting' ? await answer(self.harness, run) : run).toMatchObject({ outcome: 'complete' });
+    hasOrphan.push(JSON.stringify(self.harness.memory.items().map((item) => item['entries'])).includes('"orphan":true'));
+  }
+  expect(hasOrphan).toEqual([false, true, false]);
+});
+
+test('a new dependency reaches the ledger, which orders the destroy', async () => {
+  const source = watched('net', undefined, { outputs: ['a'] });
+  const self = await released([source, watched('app', { a: '1' })]);
+  await release(self, [source, watched('app', { a: { from: 'net.a' } })]);
+  expect(self.harness.memory.items().find(({ sk }) => sk === 'LEDGER#app')).toMatchObject({ needs: ['net'] });
+});
+
 test('--reconcile runs an unchanged stack', async () => {
   const self = await released();
   const reconcile = () => self.harness.command({ commit: `c${commits}`, scope: 'pr-7', branch: 'feat-7', options: { busy: 'fail', reconcile: true } });
