@@ -1,6 +1,7 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { copyBuild, removeUnusedCopies } from './build-copies.ts';
 import { type BundleResult, bundle } from './bundle.ts';
 import { synthesizeSetupPackage } from './setup-package.ts';
 
@@ -18,7 +19,9 @@ export async function buildAll({ strict }: { readonly strict: boolean }): Promis
     if (strict && bundled.missing.length > 0) throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
     mkdirSync(staging, { recursive: true });
     if (bundled.missing.length === 0) writeFileSync(join(staging, 'setup.json'), JSON.stringify(synthesizeSetupPackage(join(staging, 'functions'))));
+    copyBuild(root, staging);
     replaceDirectory(staging, join(root, 'dist'));
+    removeUnusedCopies(root);
     return bundled;
   } finally {
     rmSync(staging, { recursive: true, force: true });
@@ -40,7 +43,7 @@ function replaceDirectory(staging: string, dist: string): void {
     } catch (error) {
       if (!['ENOTEMPTY', 'EEXIST'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
     } finally {
-      // Last, because a running command loads modules on demand and fails while `dist` is missing.
+      // Last, because no command can start while `dist` is missing.
       rmSync(old, { recursive: true, force: true });
     }
   }

@@ -10,7 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 // An ESM import would also load the module's streams and promises.
 const require = createRequire(import.meta.url);
-const { existsSync, readdirSync, statSync } = require('node:fs');
+const { existsSync, readdirSync, statSync, writeFileSync } = require('node:fs');
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const bundle = join(root, 'dist', 'cli', 'main.mjs');
@@ -24,9 +24,20 @@ if (!existsSync(bundle)) {
   console.error(`Lockkeeper was installed without being built: ${bundle} is missing. Install it again without --ignore-scripts, or from a tarball.`);
   process.exit(1);
 }
-if (runsHere(24) || (!packaged && runsHere(22, 18))) await import(pathToFileURL(bundle).href);
+if (runsHere(24) || (!packaged && runsHere(22, 18))) await import(pathToFileURL(claimBundle()).href);
 else if (packaged) run(packaged);
 else await import('./node-version.mjs'); // prints what to install, and exits
+
+/** Registers with the checkout's copy of the build, which rebuilds then keep (infra/build-copies.ts). An installed package has no copy. */
+function claimBundle() {
+  try {
+    const copy = join(root, `dist.copy-${statSync(bundle).mtimeMs}`);
+    writeFileSync(join(copy, 'users', String(process.pid)), '');
+    return join(copy, 'cli', 'main.mjs');
+  } catch {
+    return bundle;
+  }
+}
 
 function runsHere(major, minor = 0) {
   const [ownMajor, ownMinor] = process.versions.node.split('.').map(Number);
@@ -67,7 +78,7 @@ function build(node) {
 /** Runs the bundle in a child process, forwarding signals and the exit code. */
 function run(node) {
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));
-  const child = spawn(node, [bundle, ...process.argv.slice(2)], { stdio: 'inherit' });
+  const child = spawn(node, [claimBundle(), ...process.argv.slice(2)], { stdio: 'inherit' });
   child.on('error', (error) => {
     console.error(`${node} cannot be started: ${error.message}`);
     process.exit(1);
