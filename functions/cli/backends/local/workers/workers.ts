@@ -7,6 +7,7 @@ import type { Context } from '../../../model/context.ts';
 import type { LocalStore } from '../store.ts';
 import { consume } from './consumer.ts';
 import { openJobPorts, type PortOptions } from './ports.ts';
+import { withTimeLimit } from './time-limit.ts';
 
 export interface WorkerOptions extends PortOptions {
   /** Lines processed at a time. */
@@ -32,11 +33,21 @@ export async function startWorkers(store: LocalStore, options: WorkerOptions, co
   const open = async () => ports.create();
   const log = () => store.log;
   const common = { visibilitySeconds: visibilityOf(store.timing.functionTimeout / 1000), onError };
-  const control = consume(store.queues, { ...common, queue: 'control', concurrency: 10, handler: (requeue) => controlJob(open, requeue, log) });
+  const control = consume(store.queues, {
+    ...common,
+    queue: 'control',
+    concurrency: 10,
+    handler: (requeue) => withTimeLimit(controlJob(open, requeue, log), store),
+  });
   const consumers = [
     control,
-    consume(store.queues, { ...common, queue: 'lines', concurrency: options.concurrency ?? 50, handler: (requeue) => lineJob(open, requeue, log) }),
-    consume(store.queues, { ...common, queue: 'dead', concurrency: 2, handler: (requeue) => deadLetterJob(ports.create, requeue, log) }),
+    consume(store.queues, {
+      ...common,
+      queue: 'lines',
+      concurrency: options.concurrency ?? 50,
+      handler: (requeue) => withTimeLimit(lineJob(open, requeue, log), store),
+    }),
+    consume(store.queues, { ...common, queue: 'dead', concurrency: 2, handler: (requeue) => withTimeLimit(deadLetterJob(ports.create, requeue, log), store) }),
   ];
   const sweep = setInterval(() => runPeriodicTasks(store).catch((error: unknown) => context.log('the sweep failed', error)), sweepEveryMs);
   return {
