@@ -1,4 +1,6 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import type { ControlMessage } from '../../events/control-message.ts';
+import { localStateMachine } from '../../functions/cli/backends/local/workers/state-machine.ts';
 import { startLocalStack } from '../../infra/local/stack.ts';
 import { createFaultInjector } from '../support/faults/injector.ts';
 import { unanswered } from '../support/faults/store-faults.ts';
@@ -62,6 +64,31 @@ stateMachineContract(
   },
   embeddedMachineUnkept,
 );
+
+stateMachineContract('the CLI', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const sent: ControlMessage[] = [];
+  const machine = localStateMachine({ control: async (message) => void sent.push(message) }, vi.fn());
+  const until = (condition: () => boolean) => vi.waitUntil(condition, { interval: 1, timeout: 30_000 });
+  let last: ControlMessage | undefined;
+  return {
+    machine,
+    impatient: machine,
+    workSeconds: 86_400,
+    async sent() {
+      await until(() => sent.length > 0);
+      last = sent.shift();
+      return last;
+    },
+    group: () => last?.group,
+    left: async () => sent.splice(0),
+    ended: async (name) => void (await until(() => !machine.isRunning(name))),
+    // A call within one process cannot lose its response, so these tests only check the repeat.
+    loseNext: () => undefined,
+    pass: (seconds) => void vi.advanceTimersByTime(seconds * 1000),
+    stop: () => machine.close().finally(vi.useRealTimers),
+  };
+});
 
 describe('the state machine in memory', () => {
   const input = { enter: 'ask', run: 'run-1', group: '4711', expiresSeconds: 60 };

@@ -6,10 +6,15 @@ import { createMachines } from '../../../../../infra/local/states/machines.ts';
 import type { Queues } from '../../../../../shared/ports/queue.ts';
 import type { StateMachine } from '../../../../../shared/ports/state-machine.ts';
 
+export interface LocalStateMachine extends StateMachine {
+  isRunning(name: string): boolean;
+  close(): Promise<void>;
+}
+
 const id = 'approvals';
 
 /** Interprets the deployed approval flow in this process. Executions are not stored: the next step of an awaiting run starts a new one. */
-export function localStateMachine(queues: Pick<Queues, 'control'>, log: LocalLog): StateMachine & { close(): Promise<void> } {
+export function localStateMachine(queues: Pick<Queues, 'control'>, log: LocalLog): LocalStateMachine {
   let time = 0;
   // Task tokens are ordered by the time their state was entered, so two states must never share a millisecond.
   const machines = createMachines(log, () => {
@@ -21,6 +26,7 @@ export function localStateMachine(queues: Pick<Queues, 'control'>, log: LocalLog
   return {
     start: async (name, input) => (machines.start(id, name, input) === 'exists' ? 'exists' : 'started'),
     succeed: async (token, output) => (machines.tokens.complete(token, { output }) ? 'done' : 'gone'),
+    isRunning: (name) => machines.describe(`${id}:${name}`)?.status === 'RUNNING',
     close: machines.stop,
   };
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { controlFormat } from '../../../../../events/control-format.ts';
-import { buildProgram } from '../../../../../infra/local/builds/build-process.ts';
+import { type BuildProgram, buildProgram } from '../../../../../infra/local/builds/build-process.ts';
 import { type BuildStatus, createBuilds } from '../../../../../infra/local/builds/builds.ts';
 import { siblingScript } from '../../../../../infra/local/program.ts';
 import { bucketVariable, cacheFolderVariable, purposeVariable, tokenVariable } from '../../../../../shared/iac/jobs/job-environment.ts';
@@ -33,9 +33,8 @@ export function localToolRunner(
   folder: string,
   store: Pick<LocalStore, 'queues' | 'objects'>,
   { environment, log }: Context,
+  spawnJob: BuildProgram = jobProgram(environment),
 ): ToolRunner & { close(): Promise<void> } {
-  const file = fileURLToPath(siblingScript(import.meta.url, 'tool-job.ts', 'tool-job.mjs'));
-  const spawnJob = buildProgram({ programs: { 'tool-job': { file } }, s3: () => '', path: environment['PATH'] ?? '' });
   const builds = createBuilds(
     (entry, variables) => {
       const child = spawnJob(entry, variables);
@@ -75,6 +74,11 @@ export function localToolRunner(
     stop: async (job) => void builds.stopBuild(job),
     close: () => builds.stop(graceMs),
   };
+}
+
+function jobProgram(environment: Context['environment']): BuildProgram {
+  const file = fileURLToPath(siblingScript(import.meta.url, 'tool-job.ts', 'tool-job.mjs'));
+  return buildProgram({ programs: { 'tool-job': { file } }, s3: () => '', path: environment['PATH'] ?? '' });
 }
 
 /** Wakes the job's line when the job asks for its input and when it ends, so that neither waits for the line's next poll. */
