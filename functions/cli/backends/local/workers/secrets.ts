@@ -3,9 +3,11 @@ import type { Vault } from '../../../../../infra/local/secrets/vault.ts';
 import { environmentSource } from '../../../../../shared/platform/secrets/environment-source.ts';
 import { localStores } from '../../../../../shared/platform/secrets/local-stores.ts';
 import { routeByScheme } from '../../../../../shared/platform/secrets/secret-router.ts';
-import type { WorkerPorts } from '../../../../../shared/runtime/ports.ts';
+import { slackSecretOf } from '../../../../../shared/platform/slack/secret.ts';
+import type { Ports, WorkerPorts } from '../../../../../shared/runtime/ports.ts';
 import { encryptionKey, fingerprintKey } from '../../../../../shared/secrets/keys.ts';
 import type { SecretSource } from '../../../../../shared/secrets/source.ts';
+import { lazyChat } from '../../../../runtime/lazy-chat.ts';
 import type { Context } from '../../../model/context.ts';
 
 const prefix = 'lockkeeper';
@@ -18,6 +20,13 @@ export function loadKeys(vault: Vault): WorkerPorts['keys'] {
     return secret;
   };
   return { fingerprint: fingerprintKey(load('fingerprint-key')), sealing: encryptionKey(load('sealing-key'), randomBytes) };
+}
+
+/** A Slack client, if `secrets.json` has the app's credentials. */
+export function localChat(vault: Vault, environment: Context['environment'], job: Pick<WorkerPorts, 'redactor' | 'timing'>): Pick<Ports, 'chat'> {
+  const id = `${prefix}/slack`;
+  const secret = vault.read('secret', id);
+  return secret ? { chat: lazyChat(environment, job, id, async () => slackSecretOf(id, secret)) } : {};
 }
 
 /** Resolves references from environment variables, the vendors' CLIs and the state folder's `secrets.json`. */
