@@ -23,7 +23,7 @@ export function possiblePaths(tree: SourceTree, folders: readonly string[], patt
 }
 
 /** Matches the pattern from its first literal name, in every folder that has that name. */
-function matchAnywhere(tree: SourceTree, pattern: string): string[] {
+export function matchAnywhere(tree: SourceTree, pattern: string): string[] {
   const steps = pattern.split('/');
   const start = steps.findIndex((step) => !/^\.{0,2}$|\*/.test(step));
   const name = steps[start];

@@ -49,7 +49,7 @@ const isInLocals = (before: string): boolean => [...before.matchAll(blockStart)]
 /** A local that only starts other paths, as `repo = "../.."` does, is not a use of its whole folder. */
 function withLocalsInlined(original: string): string {
   let text = original;
-  for (const { 0: definition, 1: name, 2: value = '', index } of original.matchAll(/(?<![\w-])([\w-]+)\s*=\s*"(\.[^"\n$]*)"(?=[ \t]*[\r\n}])/g)) {
+  for (const { 0: definition, 1: name, 2: value = '', index } of original.matchAll(/(?<![\w-])([\w-]+)\s*=\s*"(\.[^"\n$]{0,1024})"(?=[ \t]*[\r\n}])/g)) {
     const inlined = text.replaceAll(`\${local.${name}}`, value).replaceAll(`dirname(local.${name})`, `"${value}/.."`);
     if (inlined === text || inlined.length > original.length + maxGrowth || !isInLocals(original.slice(0, index))) continue;
     text = new RegExp(String.raw`\blocal\.${name}\b`).test(inlined) ? inlined : inlined.replace(definition, '');
@@ -98,7 +98,7 @@ const interpolation = /\$\{((?:[^{}]|\{[^{}]*\})*)\}/g;
 
 /** The expressions of a template or heredoc that read files. They are evaluated even on lines that look like comments. */
 export const fileExpressionsIn = (template: string): string[] =>
-  (template.match(/(?<=[$%]\{)(?:[^{}]|\{[^{}]*\})*/g) ?? []).filter((expression) => /\b(?:template)?file\w*\(/.test(expression));
+  (template.match(/(?<=[$%]\{)(?:[^{}]|\{[^{}]{0,4096}\}){0,4096}/g) ?? []).filter((expression) => /\b(?:template)?file\w*\(/.test(expression));
 
 function kindOf(token: string, isAboutFiles: boolean): Reference['kind'] | undefined {
   if (/^(?:\.\/|\.\.(?:\/|$))/.test(token)) return 'path';

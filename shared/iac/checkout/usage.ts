@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { ToolWork } from '../../model/iac/tool-work.ts';
 import type { Gap } from './checkout.ts';
-import { possiblePaths } from './possible-paths.ts';
+import { matchAnywhere, possiblePaths } from './possible-paths.ts';
 import { fileExpressionsIn, type Reference, referencesIn, withoutComments } from './references.ts';
 import { foldersUp, matchPaths, resolvePath, type SourceTree } from './tree.ts';
 
@@ -125,8 +125,8 @@ function follow(walk: Walk, text: string, folders: readonly string[], isScript =
 }
 
 function pathsOf({ tree, speculative }: Walk, folders: readonly string[], { pattern, kind }: Reference): string[] {
-  if (speculative) return possiblePaths(tree, folders, pattern);
-  return kind === 'guess' ? [] : folders.flatMap((folder) => matchPaths(tree, folder, pattern));
+  if (kind === 'guess') return speculative ? matchAnywhere(tree, pattern) : [];
+  return speculative ? possiblePaths(tree, folders, pattern) : folders.flatMap((folder) => matchPaths(tree, folder, pattern));
 }
 
 /** @param runs whether the text that mentions the file runs programs. */

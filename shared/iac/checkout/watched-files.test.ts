@@ -114,6 +114,11 @@ test.each([
   expect(watch({ ...reads(path), 'live/b/missing.json': '1' })).toEqual(watch(reads(path)));
 });
 
+test('neither a state key beside an unrelated gap nor a huge unclosed interpolation turns skipping off', () => {
+  const files = { 'live/a/terragrunt.hcl': 'key = "${local.name}/terraform.tfstate"', vendor: '->/outside', 'live/a/blob': '${'.padEnd(2e7, 'a') };
+  expect(watch(files, { tool: 'terragrunt' })).toHaveProperty('digest');
+});
+
 test('a link that only a wildcard matches is watched', () => {
   const linked = (to: string): WatchedFiles =>
     watch({ ...reads('"../../env/${var.e}.json"'), 'env/a.json': '1', 'env/b.json': '2', 'env/prod.json': `->${to}` });
