@@ -98,6 +98,7 @@ export const codes = {
   ),
   POLICY_DOUBTFUL: note('a setting in lockkeeper.yaml is probably a mistake', 'Correct or remove the setting.'),
   SECRET_LITERAL: refused('a key that looks like a secret has a plaintext value', 'Put the value into a secret store and write `{ secret: env://NAME }`.'),
+  SECRET_READABLE: note('a secret is in a plain-text variable, or is a literal in the plan file', 'List it under `secrets`, as `{ secret: env://NAME }`.'),
   SECRET_UNRESOLVED: line('a secret could not be read from its source', 'Set the variable or create the secret, then run again.'),
   SECRET_IN_IDENTITY: line('a key, id or output would contain a secret value', 'Use a non-secret value to identify the resource.'),
   ADAPTER_UNKNOWN: refused('there is no such adapter', 'Use one of the listed adapters.'),

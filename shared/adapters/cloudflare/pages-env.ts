@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Problem } from '../../errors/error.ts';
 import type { Params, ReleaseContext } from '../../model/config/plan.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { AdoptedLine, Op } from '../../model/op/op.ts';
@@ -40,6 +41,7 @@ export const pagesEnv: Op<Variables> = {
   params: paramsSchema,
   outputs: {},
   keyParams: ['target'],
+  hiddenParams: ({ secrets = {} }) => Object.keys(secrets).map((name) => `secrets.${name}`),
   nothingLive: new Map(),
   defaults: (params, context) => ({ ...params, target: targetOf(params, context) }),
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
@@ -86,7 +88,19 @@ const resourcesIn = (live: Variables, variables: readonly NamedVariable[]): Live
 
 async function read(params: ResolvedParams, call: OpCall): Promise<Reading<Variables>> {
   const { variables } = await readTarget(call, keyText(params, 'target'));
-  return { resources: resourcesIn(variables, plannedIn(params)), outputs: {}, live: variables };
+  const planned = plannedIn(params);
+  return { resources: resourcesIn(variables, planned), outputs: {}, live: variables, warnings: planned.flatMap(exposureWarnings) };
+}
+
+function exposureWarnings({ path, label, value, secret }: PlannedVariable): Problem[] {
+  if (value.kind !== 'known' && value.kind !== 'pending') return [];
+  if (!secret && value.sensitive) {
+    const message = `${label} has a secret value, but Cloudflare stores \`vars\` as plain text.`;
+    return [{ code: 'SECRET_READABLE', message, hint: `Move \`${path}\` to \`secrets\`.` }];
+  }
+  if (!secret || value.ref !== undefined) return [];
+  const message = `\`${path}\` is a literal, which anyone who can read the plan file can see.`;
+  return [{ code: 'SECRET_READABLE', message, hint: 'Write `{ secret: env://NAME }`, or move it to `vars`.' }];
 }
 
 function diff(params: ResolvedParams, { live }: Reading<Variables>): ResourceChange[] {

@@ -46,6 +46,8 @@ export const planetscalePassword: Op<Live> = {
     connection_string: { available: 'immediate', sensitive: true, once: true, about: 'A `mysql://` URI with the password.' },
   },
   keyParams: ['branch', 'name', 'role'],
+  // It is the end of `connection_string`, so it would otherwise be masked only once that exists.
+  hiddenParams: () => ['connection_params'],
   nothingLive: {},
   defaults: (params, context) => ({ name: scopedName(context), role: 'admin', connection_params: 'ssl={"rejectUnauthorized":true}', ...params }),
   read,

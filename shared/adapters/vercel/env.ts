@@ -15,7 +15,7 @@ import { checkBranches, checkPromotion } from './preflight.ts';
 import { identity } from './project.ts';
 import { baseUrl, credential, provider, type VercelCall } from './provider.ts';
 import { deploymentOutputs, redeploy, redeployStatus } from './redeploy.ts';
-import { checkSensitive, sensitiveNames, sensitiveParam } from './sensitive.ts';
+import { checkSensitive, hiddenParams, sensitiveNames, sensitiveParam } from './sensitive.ts';
 import { branchDefault, customEnvironment, everyBranch, targetOf, targets } from './target.ts';
 import {
   adoptVariables,
@@ -67,6 +67,7 @@ export const env: Op<LiveVariables> = {
   nothingLive: Object.freeze(Object.create(null)),
   defaults,
   writesEnvironment: (params, _provider, context) => targetOf(params, context),
+  hiddenParams,
   identity,
   preflight: async (preflight, call) => [...(await checkBranches(preflight, call)), ...(await checkPromotion(preflight, call))],
   read,

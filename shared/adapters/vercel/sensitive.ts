@@ -23,3 +23,6 @@ export function sensitiveNames(params: ResolvedParams): ReadonlySet<string> {
   const given = leaves({ sensitive: params['sensitive'] ?? [] }).flatMap(({ value }) => (value.kind === 'known' ? [value.value] : []));
   return new Set(manyValues(params, 'values').flatMap(([name]) => (given.includes(true) || given.includes(name) ? [name] : [])));
 }
+
+/** `sensitive: true` also covers ordinary settings, which approvers need to see. Only a listed name marks its value as a secret. */
+export const hiddenParams = ({ sensitive }: Params): string[] => (Array.isArray(sensitive) ? sensitive.map((name) => `values.${name}`) : []);

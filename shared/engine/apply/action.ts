@@ -36,7 +36,7 @@ export interface ActionEvaluation {
 export async function evaluateAction(job: InspectContext, action: ActionOp): Promise<ActionEvaluation> {
   const { ports, op, call, params } = job;
   const [bare] = op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context) as [ResourceChange];
-  const change = hideSecrets(ports, bare);
+  const change = hideSecrets(job, bare);
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: change.key };
   const found = await findOneTimeEntry(job, identity);
   const trigger = fingerprint(ports.keys.fingerprint, change.hash as string);

@@ -7,6 +7,7 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { LiveResource, Reading, Recall, ResourceChange, ShownChange } from '../../model/op/resource.ts';
+import type { Side } from '../../model/op/value.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isReadOnly } from '../../model/run/run-kind.ts';
 import { suggestCommands } from '../../model/run/suggested-commands.ts';
@@ -75,7 +76,7 @@ async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown
     registerOutputs(job, reading.outputs);
     const changes = op.diff(params, reading, call.context);
     registerOnce(job, reading.outputs, changes);
-    return { reading, changes: changes.map((change) => hideSecrets(ports, revealListedValues(ports, line.spec.shows ?? [], change))) };
+    return { reading, changes: changes.map((change) => hideSecrets(job, revealListedValues(ports, line.spec.shows ?? [], change))) };
   } catch (error) {
     const [spent] = unavailableOnceInputs(params);
     if (spent === undefined || !(error instanceof LockkeeperError) || error.code !== 'PARAM_INVALID') throw error;
@@ -84,8 +85,8 @@ async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown
 }
 
 /** The line's changes if none of its resources existed. */
-const wouldCreate = ({ ports, op, params, call }: InspectContext): ResourceChange[] =>
-  op.diff(params, { resources: [], outputs: {}, live: op.nothingLive }, call.context).map((change) => hideSecrets(ports, change));
+const wouldCreate = (job: InspectContext): ResourceChange[] =>
+  job.op.diff(job.params, { resources: [], outputs: {}, live: job.op.nothingLive }, job.call.context).map((change) => hideSecrets(job, change));
 
 async function gatherEvidence(
   job: InspectContext,
@@ -145,11 +146,12 @@ export function registerOutputs({ ports, op, line }: Pick<InspectContext, 'ports
   }
 }
 
-/** Marks diff values that contain a known secret as sensitive. */
-export function hideSecrets(ports: Pick<WorkerPorts, 'redactor'>, change: ResourceChange): ResourceChange {
-  const hide = (side: ResourceChange['fields'][number]['before']) =>
-    side.state === 'literal' && ports.redactor.contains(String(side.value)) ? ({ state: 'sensitive' } as const) : side;
-  return { ...change, fields: change.fields.map((field) => ({ ...field, before: hide(field.before), after: hide(field.after) })) };
+/** Marks diff values as sensitive if they contain a known secret or the op hides their parameter. */
+export function hideSecrets({ ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>, change: ResourceChange): ResourceChange {
+  const hidden = op.hiddenParams?.(line.spec.params) ?? [];
+  const hide = (path: string, side: Side): Side =>
+    side.state === 'literal' && (hidden.includes(path) || ports.redactor.contains(String(side.value))) ? { state: 'sensitive' } : side;
+  return { ...change, fields: change.fields.map((field) => ({ ...field, before: hide(field.path, field.before), after: hide(field.path, field.after) })) };
 }
 
 /** Refuses resource keys and labels that contain a secret, because they are stored and displayed unmasked. */

@@ -80,7 +80,7 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
     };
   }
   const unready = op.manual || op.action ? pending[0] : keyPending;
-  if (unready) return planWithPendingNames({ ports, op, call, params }, run, line, pendingIn(unready.value)[0] as string);
+  if (unready) return planWithPendingNames({ ports, op, call, params, line }, run, pendingIn(unready.value)[0] as string);
 
   const ledger = await readLedgerLine(ports.table, scope, line.spec.id);
   const begun = withPlannedRedeploy(ports, run, line.spec, needs, withPendingCreates(call, ledger));
@@ -100,7 +100,7 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
 }
 
 /** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
-function planWithPendingNames(job: Pick<InspectContext, 'ports' | 'op' | 'call' | 'params'>, run: Run, line: RunLine, ref: string): JobOutcome {
+function planWithPendingNames(job: Pick<InspectContext, 'ports' | 'op' | 'call' | 'params' | 'line'>, run: Run, ref: string): JobOutcome {
   if (!needsEffects(run)) return { result: { ...emptyResult, status: 'pending', ...waitOf(ref) } };
   const changes = changesWithPendingNames(job);
   const problem = secretInKey(job.ports, changes);
@@ -110,7 +110,7 @@ function planWithPendingNames(job: Pick<InspectContext, 'ports' | 'op' | 'call' 
     effects: effectsWithPendingNames(job, changes),
     names: namesWithPlaceholders(job, changes),
   };
-  return { result: limitSize(line, markUnscannable(run, { ...emptyResult, ...shown, status: 'pending', ...waitOf(ref) }, ref)) };
+  return { result: limitSize(job.line, markUnscannable(run, { ...emptyResult, ...shown, status: 'pending', ...waitOf(ref) }, ref)) };
 }
 
 const limitSizeIfNeeded = (run: Run, line: Pick<RunLine, 'spec'>, result: LineResult): LineResult => (needsEffects(run) ? limitSize(line, result) : result);

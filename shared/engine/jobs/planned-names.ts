@@ -12,18 +12,18 @@ import type { EffectContext } from '../inspect/effects.ts';
 import { effectOf } from '../inspect/effects.ts';
 import { hideSecrets } from '../inspect/inspect.ts';
 
-type PendingNameContext = EffectContext & Pick<InspectContext, 'params'>;
+type PendingNameContext = EffectContext & Pick<InspectContext, 'params' | 'line'>;
 
 /**
  * Plans a line whose resource names depend on pending outputs. The resources cannot be looked up, so this assumes that none exist and uses
  * placeholders in their names. If one does exist, its effect will differ and need a new approval.
  */
-export function changesWithPendingNames({ ports, op, call, params }: PendingNameContext): ResourceChange[] {
+export function changesWithPendingNames({ ports, op, call, params, line }: PendingNameContext): ResourceChange[] {
   const names = leaves(params).flatMap(({ value }) => (value.kind === 'pending' ? [value] : []));
   const changes = op.diff(withPlaceholders(params, op.keyParams), { resources: [], outputs: {}, live: op.nothingLive }, call.context);
   return changes.map(({ hash: _ofMarks, ...change }) => {
     const fields = change.fields.map((field) => restorePendingField(field, names));
-    return hideSecrets(ports, { ...change, fields });
+    return hideSecrets({ ports, op, line }, { ...change, fields });
   });
 }
 

@@ -69,6 +69,8 @@ export interface Op<L = unknown> {
   outputsFor?(params: Params): Readonly<Record<string, OutputSpec>>;
   /** Top-level parameters that determine resource keys. The line cannot be read while one of them is pending. */
   readonly keyParams: readonly string[];
+  /** Dotted paths of parameters that become a secret, or part of one. Reports hide their values even if they are literals. */
+  hiddenParams?(params: Params): readonly string[];
   /** Where `params` accepts both, an unquoted `1.10` or `True` arrives as that text. Return true to get the number or boolean instead, as a JSON body needs. */
   keepsType?(param: UnquotedParam): boolean;
   /** The `live` value that `read` returns when nothing exists. Used to diff a line whose resource names are pending. */

@@ -1,8 +1,9 @@
-import { isFrom, isKeep, isSecret, isText, type Params, type PlanValue, type Scalar } from '../../model/config/plan.ts';
+import { isFrom, isKeep, isSecret, isText, type PlanValue, type Scalar } from '../../model/config/plan.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { InputState } from '../../model/run/report.ts';
-import type { RunLine } from '../../model/run/run-line.ts';
+import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { splitReference } from '../../plan/references.ts';
+import { redacted } from '../../redact/redactor.ts';
 import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 
@@ -12,10 +13,11 @@ export type Inputs = Readonly<Record<string, InputState>>;
 /** Describes the source and state of each line input. Sensitive outputs are stored as null and plan values are masked, so the result contains no secret. */
 export function planInputs(ports: Pick<Ports, 'redactor' | 'registry'>, lines: readonly RunLine[]): ReadonlyMap<string, Inputs> {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
-  return new Map(lines.map(({ spec }) => [spec.id, ports.redactor.maskJson(inputsOf(ports, spec.params, byId))]));
+  return new Map(lines.map(({ spec }) => [spec.id, ports.redactor.maskJson(inputsOf(ports, spec, byId))]));
 }
 
-function inputsOf(ports: Pick<Ports, 'registry'>, params: Params, lines: ReadonlyMap<string, RunLine>): Inputs {
+function inputsOf(ports: Pick<Ports, 'registry'>, spec: LineSpec, lines: ReadonlyMap<string, RunLine>): Inputs {
+  const hidden = ports.registry.find(spec.adapter, spec.op)?.hiddenParams?.(spec.params) ?? [];
   const found: Record<string, InputState> = {};
   const walk = (value: PlanValue, path: string): void => {
     if (isText(value))
@@ -27,9 +29,9 @@ function inputsOf(ports: Pick<Ports, 'registry'>, params: Params, lines: Readonl
     else if (isSecret(value)) found[path] = { state: 'secret', value: null, ref: value.secret, sensitive: true };
     else if (isKeep(value)) found[path] = { state: 'kept', value: null };
     else if (typeof value === 'object') for (const [name, inside] of Object.entries(value)) walk(inside as PlanValue, path === '' ? name : `${path}.${name}`);
-    else found[path] = { state: 'literal', value };
+    else found[path] = { state: 'literal', value: hidden.includes(path) ? redacted : value };
   };
-  walk(params as PlanValue, '');
+  walk(spec.params as PlanValue, '');
   return found;
 }
 
