@@ -24,6 +24,7 @@ import { completeLine, queueLines } from '../store/runs/phase.ts';
 import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 import { readForLine } from './read-for-line.ts';
+import { withSimulatorHint } from './simulator-hint.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
 const longestDelay = ({ timing }: Pick<Ports, 'timing'>, { leaseTtlMs = timing.leaseTtl }: Run): number => Math.min(900, Math.floor(leaseTtlMs / 3000));
@@ -170,8 +171,14 @@ function longPauseResult(ports: Pick<Ports, 'clock'>, run: Run, seconds: number)
 }
 
 /** Saves the result, stops the run on failure, then completes the line. After a crash, redelivery repeats the last two steps. */
-async function finish(ports: BasePorts & Pick<Ports, 'redactor'>, run: Run, line: RunLine, outcome: { result: LineResult; sealed?: string }): Promise<void> {
-  const result = masked(ports, limitDeployWait(run, outcome.result, ports.clock.now()));
+async function finish(
+  ports: BasePorts & Pick<Ports, 'redactor' | 'simulated'>,
+  run: Run,
+  line: RunLine,
+  outcome: { result: LineResult; sealed?: string },
+): Promise<void> {
+  const explained = ports.simulated ? withSimulatorHint(line.spec, outcome.result) : outcome.result;
+  const result = masked(ports, limitDeployWait(run, explained, ports.clock.now()));
   const change = { ...outcome, result };
   const saved = isPlanning(run) ? await savePlannedLine(ports, line, change) : await saveLine(ports, line, change);
   if (!saved && !isPlanning(run)) return;
