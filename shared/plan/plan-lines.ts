@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { didYouMean } from '../errors/nearest.ts';
+import type { Problem } from '../errors/error.ts';
+import { didYouMean, nearest } from '../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../errors/quoted.ts';
 import type { Params, PlanLine, PlanPath } from '../model/config/plan.ts';
 import type { AddProblem } from '../yaml/problem-collector.ts';
@@ -36,10 +37,20 @@ export const usesRecipe = ({ adapter, params }: PlanLine): boolean => adapter ==
 const withImpliedKeys = (entry: unknown): unknown =>
   isPlainMap(entry) && 'recipe' in entry && (entry['adapter'] ?? 'http') === 'http' ? { adapter: 'http', op: impliedOp, ...entry } : entry;
 
+const selectorKeys = ['adapter', 'recipe'];
+
+/** A line without an adapter has no schema for its other keys, so nothing else would report this typo. */
+const misspelledKey = (entry: object): string | undefined =>
+  'adapter' in entry ? undefined : Object.keys(entry).find((key) => nearest(key, selectorKeys) !== undefined);
+
 function parseLine(entry: unknown, index: number, { positionOf }: YamlTree, add: AddProblem): PlanLine | undefined {
   const path: PlanPath = ['changes', index];
   const opening = isPlainMap(entry) && typeof entry['id'] === 'string' ? `line ${quoted(entry['id'])}: ` : `entry ${index + 1} of \`changes\`: `;
-  const shape = shapeProblems({ code: 'PLAN_INVALID', schema, value: entry, path, positionOf, opening });
+  const typo = isPlainMap(entry) ? misspelledKey(entry) : undefined;
+  const shape: Problem[] =
+    typo === undefined
+      ? shapeProblems({ code: 'PLAN_INVALID', schema, value: entry, path, positionOf, opening })
+      : [{ code: 'PLAN_INVALID', message: `${opening}unknown key ${quoted(typo)}${didYouMean(typo, selectorKeys)}`, at: positionOf([...path, typo], 'key') }];
   for (const problem of shape) add(() => problem);
   if (!isPlainMap(entry)) return undefined;
 

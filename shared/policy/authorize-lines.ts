@@ -12,7 +12,7 @@ import { describeInvalidReference, parseReference } from '../secrets/reference.t
 import { matchesGlob } from './name-glob.ts';
 import { environmentPolicy } from './policy.ts';
 import { policyPath } from './policy-file.ts';
-import { nonPublicHostKind } from './public-address.ts';
+import { nonPublicHint, nonPublicHostKind } from './public-address.ts';
 
 /** `called` formats a list's location in the policy file for error messages. */
 interface AllowLists extends EnvironmentPolicy {
@@ -42,7 +42,8 @@ export function authorizeLines(
       ...deniedHosts(line, lists),
       ...(isStack(line) ? deniedTool(lists) : []),
     ].map((why): Problem => {
-      return { code: 'POLICY_DENIED', message: `line ${quoted(line.id)}: ${why}`, details: { line: line.id, environment } };
+      const hint = why.endsWith(neverAllowed) && { hint: nonPublicHint };
+      return { code: 'POLICY_DENIED', message: `line ${quoted(line.id)}: ${why}`, ...hint, details: { line: line.id, environment } };
     }),
   );
 }
@@ -118,10 +119,12 @@ function deniedHosts(line: ActiveLine, lists: AllowLists): readonly string[] {
   return callsHttp ? [...new Set(hostsOf(line))].flatMap((host) => deniedHost(host, lists)) : [];
 }
 
+const neverAllowed = 'no policy can allow it';
+
 function deniedHost(host: string | undefined, { environment, called, httpHosts }: AllowLists): readonly string[] {
   if (host === undefined) return ['the host cannot be checked before the run: set a literal `base_url` in the provider block and remove `base_url_env`'];
   const kind = blockedHostKind(host);
-  if (kind !== undefined) return [`the host ${quoted(host)} is not a public address (${kind}): no policy can allow it`];
+  if (kind !== undefined) return [`the host ${quoted(host)} is not a public address (${kind}): ${neverAllowed}`];
   if (httpHosts.includes(host)) return [];
   const allowed = httpHosts.length === 0 ? 'allowed: none' : `allowed: ${listed(httpHosts)}`;
   return [`the host ${quoted(host)} may not be reached from ${quoted(environment)} (${allowed}); add it to ${called('http_hosts')}`];

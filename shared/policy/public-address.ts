@@ -71,3 +71,5 @@ export function nonPublicHostKind(hostname: string): string | undefined {
   if (isIP(host) > 0) return nonPublicKind(host);
   return /(^|\.)localhost\.?$/i.test(host) ? 'loopback' : undefined;
 }
+
+export const nonPublicHint = 'Use the API’s public address. To try a plan without the API, keep that address and add `--sim`.';

@@ -11,6 +11,12 @@ export function exampleAt(schema: z.ZodType, path: readonly PropertyKey[]): stri
   return typeof example === 'string' ? example : undefined;
 }
 
+/** Returns the description of the key at a path, if any. */
+export function descriptionAt(schema: z.ZodType, path: readonly PropertyKey[]): string | undefined {
+  const declared = schemasAt(schema, path.slice(0, -1)).flatMap((parent) => childSchemas(parent, path.at(-1) ?? ''));
+  return declared.find(({ description }) => description !== undefined)?.description;
+}
+
 /** Every schema that a value at a path may match. */
 export function schemasAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly z.ZodType[] {
   let current: readonly z.ZodType[] = unwrap(schema);

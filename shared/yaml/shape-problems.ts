@@ -2,10 +2,10 @@
 import type { z } from 'zod';
 import type { Code } from '../errors/codes.ts';
 import type { Problem } from '../errors/error.ts';
-import { didYouMean } from '../errors/nearest.ts';
+import { didYouMean, nearest } from '../errors/nearest.ts';
 import { describeType, isPlainMap, listed, quoted } from '../errors/quoted.ts';
 import type { Path, PositionOf } from './path.ts';
-import { exampleAt, knownKeys } from './schema-at.ts';
+import { descriptionAt, exampleAt, knownKeys } from './schema-at.ts';
 
 /** A value from the file and the schema to validate it against. */
 export interface SchemaCheck {
@@ -27,7 +27,26 @@ type Issue = z.core.$ZodIssue;
 
 export function shapeProblems(check: SchemaCheck): Problem[] {
   const result = check.schema.safeParse(check.value);
-  return result.success ? [] : result.error.issues.flatMap((issue) => problemsOf(issue, [], check));
+  return result.success ? [] : withoutTypoEffects(result.error.issues, [], check).flatMap((issue) => problemsOf(issue, [], check));
+}
+
+/** A misspelled key also leaves the intended key missing, and can break the rules of its map. Only the misspelling is reported. */
+function withoutTypoEffects(issues: readonly Issue[], outer: readonly PropertyKey[], { schema, value }: SchemaCheck): readonly Issue[] {
+  const isMissing = (path: readonly PropertyKey[]): boolean => valueAt(value, [...outer, ...path]) === undefined;
+  const intended = issues.flatMap((issue) => {
+    if (issue.code !== 'unrecognized_keys') return [];
+    const known = knownKeys(schema, [...outer, ...issue.path]);
+    return issue.keys
+      .flatMap((key) => nearest(key, known) ?? [])
+      .map((key) => [...issue.path, key])
+      .filter(isMissing);
+  });
+  const keys = new Set(intended.map((path) => path.join('.')));
+  const maps = new Set(intended.map((path) => path.slice(0, -1).join('.')));
+  return issues.filter(({ code, path }) => {
+    const breaksRule = code === 'custom' && maps.has((isMissing(path) ? path.slice(0, -1) : path).join('.'));
+    return !breaksRule && !keys.has(path.join('.'));
+  });
 }
 
 function problemsOf(issue: Issue, outer: readonly PropertyKey[], check: SchemaCheck): Problem[] {
@@ -39,16 +58,16 @@ function problemsOf(issue: Issue, outer: readonly PropertyKey[], check: SchemaCh
   if (issue.code === 'unrecognized_keys') return issue.keys.map((key) => unknownKey(key, path, check));
   if (issue.code === 'invalid_union') {
     const meant = intendedBranch(issue.errors);
-    if (meant !== undefined) return meant.flatMap((inner) => withQuoteAdvice(problemsOf(inner, path, check), issue, inner));
+    if (meant !== undefined) return withoutTypoEffects(meant, path, check).flatMap((inner) => withQuoteAdvice(problemsOf(inner, path, check), issue, inner));
   }
   const subject = path.length === 0 ? 'this' : quoted(path.join('.'));
   const absent = value === undefined || value === null;
   const own = issue.code === 'invalid_key' ? issue.issues[0] : issue;
-  if (!absent && own !== undefined && hasCustomMessage(own)) {
-    return [problem(`${check.opening}${subject}: ${own.message}`, path, issue.code === 'invalid_key' ? 'key' : 'value', check)];
+  if (own !== undefined && hasCustomMessage(own)) {
+    return [problem(`${check.opening}${path.length === 0 ? '' : `${subject}: `}${own.message}`, path, issue.code === 'invalid_key' ? 'key' : 'value', check)];
   }
   const message = absent
-    ? `${subject} is missing: ${describeIssue(issue, path, value, check.schema)}`
+    ? `${subject} is missing: ${describeMissing(issue, path, check.schema)}`
     : `${subject} ${describeIssue(issue, path, value, check.schema)}`;
   return [problem(`${check.opening}${message}`, path, 'value', check)];
 }
@@ -98,6 +117,13 @@ function isOtherKind(issue: Issue): boolean {
 function acceptedKinds(issue: Issue): readonly string[] {
   if (issue.code === 'invalid_type') return [expected(issue.expected)];
   return issue.code === 'invalid_union' ? issue.errors.flat().filter(isOtherKind).flatMap(acceptedKinds) : [];
+}
+
+/** Says what the value is for, where its type alone would not help. */
+function describeMissing(issue: Issue, path: readonly PropertyKey[], schema: z.ZodType): string {
+  const advice = describeIssue(issue, path, undefined, schema);
+  const description = advice === 'write text' ? descriptionAt(schema, path) : undefined;
+  return description === undefined ? advice : `give it a value. ${description}`;
 }
 
 /** Returns the part of the message that follows the value's name. */

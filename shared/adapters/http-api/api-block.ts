@@ -4,6 +4,7 @@ import { didYouMean } from '../../errors/nearest.ts';
 import { isPlainMap, listed, quoted } from '../../errors/quoted.ts';
 import type { Params, ProviderBlock } from '../../model/config/plan.ts';
 import type { Connection, CredentialSpec } from '../../model/op/call.ts';
+import { nonPublicHint, nonPublicHostKind } from '../../policy/public-address.ts';
 import { auth, authHeaders, credentialVariables, oauthOf, tokenRequest, withAbsoluteUrls } from './auth.ts';
 import { address, matching, plainHeader, urlVariable } from './block-values.ts';
 
@@ -20,9 +21,12 @@ export const apiBlock = z
       .meta({ description: 'Sent as `Accept`, and as the `Content-Type` of JSON bodies. Default: `application/json`.' }),
     production: z.boolean().optional().meta({ description: 'Treats every line that uses this API as writing to `production`, in any environment.' }),
   })
-  .refine((block) => block.auth === undefined || !/^http:/i.test(block.base_url), {
-    path: ['base_url'],
-    error: 'credentials would be sent unencrypted: use `https://`',
+  .superRefine((block, context) => {
+    if (block.auth === undefined || !/^http:/i.test(block.base_url)) return;
+    const kind = nonPublicHostKind(URL.parse(block.base_url)?.hostname ?? '');
+    const message =
+      kind === undefined ? 'credentials would be sent unencrypted: use `https://`' : `the host is not a public address (${kind}). ${nonPublicHint}`;
+    context.addIssue({ code: 'custom', path: ['base_url'], message });
   });
 
 export type ApiBlock = z.infer<typeof apiBlock>;

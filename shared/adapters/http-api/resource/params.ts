@@ -152,8 +152,8 @@ function bodyPlaceholderIssues({ find, create, fields = {} }: Line, name: string
 }
 
 function sourceIssues({ find, read, update, delete: removal, destroy }: Line): readonly ParamIssue[] {
+  if (!find && !read) return [[[], 'set `find`, `read` or both, so that Lockkeeper can locate the object']];
   const found: ParamIssue[] = [];
-  if (!find && !read) found.push([[], 'set `find`, `read` or both, so that Lockkeeper can locate the object']);
   if (find && Object.keys(find.match).length === 0) found.push([['find', 'match'], 'add at least one field that identifies the object']);
   if (!find && read?.path && placeholdersIn(read.path).includes('id')) found.push([['read', 'path'], '`{id}` requires `find`']);
   if (!read?.path && update && !update.path && !update.graphql) found.push([['update'], 'set `update.path` or `read.path`']);
