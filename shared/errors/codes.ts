@@ -101,6 +101,7 @@ export const codes = {
   SECRET_READABLE: note('a secret is in a plain-text variable, or is a literal in the plan file', 'List it under `secrets`, as `{ secret: env://NAME }`.'),
   SECRET_UNRESOLVED: line('a secret could not be read from its source', 'Set the variable or create the secret, then run again.'),
   SECRET_IN_IDENTITY: line('a key, id or output would contain a secret value', 'Use a non-secret value to identify the resource.'),
+  RECIPE_NOT_MERGED: note('a recipe file differs from the default branch, where runs read it', 'Commit the file and merge it into the default branch first.'),
   ADAPTER_UNKNOWN: refused('there is no such adapter', 'Use one of the listed adapters.'),
   OP_UNKNOWN: refused('the adapter has no such op', 'Use one of the listed ops.'),
   PARAM_INVALID: refused('a parameter is unknown to the adapter or has an invalid value', 'Correct the parameter in the plan file.'),

@@ -42,7 +42,7 @@ export function unknownRecipe(catalog: RecipeCatalog, name: string): string {
   const provider = providerOf(name);
   const ops = Object.keys(catalog(provider)?.recipe?.ops ?? {}).map((op) => `${provider}.${op}`);
   if (ops.length > 0) return `there is no recipe ${quoted(name)}${didYouMean(name, ops)}: use ${listed(ops, 'or')}`;
-  const define = `define it in ${recipePath(namePattern.test(provider) ? provider : '<provider>')} on the default branch`;
+  const define = `define it in ${recipePath(namePattern.test(provider) ? provider : '<provider>')} on the default branch (runs ignore uncommitted and unmerged recipes)`;
   if (unsupportedRecipes.includes(provider)) return `the recipe ${quoted(name)} is not supported in this version: ${define}`;
   return `there is no recipe ${quoted(name)}${didYouMean(provider, builtinRecipes.keys())}: choose one from \`lockkeeper recipes\`, or ${define}`;
 }

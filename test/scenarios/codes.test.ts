@@ -8,7 +8,15 @@ import { readScenario } from './scenario.ts';
 /** Codes that no scenario expects, by reason. They are tested next to the code that raises them. */
 const exempt: readonly string[] = Object.values({
   'needs an AWS account or a CloudFormation template': ['STACK_UNKNOWN', 'AWS_ACCESS', 'STACK_INCOMPLETE', 'TEMPLATE_UNSUPPORTED'],
-  'needs a checkout or a local state folder': ['STACK_EXISTS', 'STATE_FOLDER', 'STATE_MISSING', 'STATE_EPHEMERAL', 'GIT_FAILED', 'INIT_INCOMPLETE'],
+  'needs a checkout or a local state folder': [
+    'STACK_EXISTS',
+    'STATE_FOLDER',
+    'STATE_MISSING',
+    'STATE_EPHEMERAL',
+    'GIT_FAILED',
+    'INIT_INCOMPLETE',
+    'RECIPE_NOT_MERGED',
+  ],
   'needs a real tool or state backend': ['STATE_NOT_KEPT', 'STATE_NOT_LOCKED', 'WORKSPACE_KEPT', 'TOOL_WARNING'],
   'needs --sim': ['STACK_NOT_SIMULATED'],
   'needs input that no step produces': ['SOURCE_TOO_LARGE', 'KEY_INVALID', 'MESSAGE_UNREADABLE', 'DRIFT_RECORD_INVALID'],

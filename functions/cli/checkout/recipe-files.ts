@@ -41,6 +41,14 @@ function onDefaultBranch(folder: string, provider: string): Buffer | undefined {
   return header ? stdout.subarray(header[0].length, header[0].length + Number(header[1])) : undefined;
 }
 
+/** Warns if runs would not read the working tree's version of a recipe. Ignores line endings, which git may convert. */
+export function unmergedWarnings(folder: string, { provider, path }: RecipeFile): Problem[] {
+  const [proposed, merged] = [inWorkingTree, onDefaultBranch].map((read) => read(folder, provider)?.toString().replaceAll('\r\n', '\n'));
+  if (proposed === merged) return [];
+  const message = `runs read recipes from the default branch, which ${merged === undefined ? 'does not have' : 'has another version of'} this file`;
+  return [{ code: 'RECIPE_NOT_MERGED', message, at: { file: path, line: 1, column: 1 } }];
+}
+
 export interface RecipeFile extends RecipeRead {
   readonly provider: string;
   readonly path: string;

@@ -1,7 +1,9 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import type { Selector } from '../model/input.ts';
 import type { Screen } from '../model/result.ts';
 import { recipesCommand } from './recipes.ts';
@@ -33,6 +35,14 @@ describe('lockkeeper recipes', () => {
     expect(text(screen)).toContain('status (live / paused, default live)');
   });
 
+  it('wraps to the screen without changing the examples', () => {
+    const { document, text } = recipesCommand({}, folderWith({}));
+    const output = text({ ...screen, width: 80 });
+    expect(output.split('\n').filter((row) => row.length > 80)).toEqual([]);
+    const examples = output.match(/^ {2}- \{.*?\n\n/gms)?.flatMap((example) => parse(example));
+    expect(examples).toEqual((document['recipes'] as { example: string }[]).map(({ example }) => parse(example)));
+  });
+
   it('suggests a name', () => {
     expect(() => recipesCommand({ recipe: 'strpe' }, folderWith({}))).toThrow('did you mean `stripe`');
   });
@@ -41,6 +51,17 @@ describe('lockkeeper recipes', () => {
 describe('lockkeeper validate', () => {
   it('accepts a recipe that is not merged yet', () => {
     expect(validate(selector, folderWith({ 'cdn.yaml': recipe })).text(screen)).toContain('lockkeeper-recipes/cdn.yaml is valid');
+  });
+
+  it('warns while a recipe differs from the default branch', () => {
+    const folder = folderWith({ 'cdn.yaml': recipe });
+    const warnings = (): unknown => validate(selector, folder).document['warnings'];
+    expect(warnings()).toMatchObject([{ code: 'RECIPE_NOT_MERGED', message: expect.stringContaining('does not have') }]);
+    for (const command of ['init -b main', 'add .', '-c user.name=A -c user.email=a@example.test commit --no-gpg-sign -m recipe'])
+      execFileSync('git', command.split(' '), folder);
+    expect(warnings()).toEqual([]);
+    writeFileSync(join(folder.cwd, 'lockkeeper-recipes/cdn.yaml'), recipe.replace('/purge', '/flush'));
+    expect(warnings()).toMatchObject([{ message: expect.stringContaining('another version') }]);
   });
 
   it('reports used, unused and misnamed recipe files once each', () => {

@@ -7,6 +7,7 @@ import { listRecipe, type RecipeListing } from '../../../shared/plan/recipe-list
 import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';
 import { describeParam } from '../../../shared/plan/recipes/example.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
+import { wrap } from '../../../shared/render/text/wrap.ts';
 import { readRecipeFolder } from '../checkout/recipe-files.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
@@ -32,16 +33,22 @@ export function recipesCommand({ recipe: wanted }: Pick<Invocation, 'recipe'>, {
     const message = `There is no recipe ${quoted(wanted)}${didYouMean(wanted, names)}.`;
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'Run `lockkeeper recipes` to list them.' });
   }
-  const blocks = recipes.map((recipe) =>
-    [...overview(recipe), ...(wanted === undefined ? [] : details(recipe))].map((line) => plain(line, line.length)).join('\n  '),
-  );
+  const blocks = recipes.map((recipe) => [...overview(recipe), ...(wanted === undefined ? [] : details(recipe))]);
   const footer = wanted === undefined ? ['Run `lockkeeper recipes <name>` for parameters, outputs and credentials.'] : [];
   return {
     exit: problem ? 2 : 0,
     ...(problem && { problem }),
     document: { recipes, problems },
-    text: (screen) => `${[...blocks, ...footer].join('\n\n')}\n${findingsText(problems, screen)}`,
+    text: (screen) => `${[...blocks.map((lines) => wrapBlock(lines, screen.width)), ...footer].join('\n\n')}\n${findingsText(problems, screen)}`,
   };
+}
+
+/** A wrapped example is still valid YAML. Each key stays on the row of its value, and a comment continues as a comment. */
+function wrapBlock(lines: readonly string[], width: number): string {
+  const rows = lines.flatMap((line, index) =>
+    wrap(plain(line, line.length).replaceAll(': ', ':\0'), line.startsWith('#') ? '  #   ' : '      ', width, index === 0 ? '' : '  '),
+  );
+  return rows.join('\n').replaceAll('\0', ' ');
 }
 
 const overview = ({ name, file, summary, example, providers }: Listing): string[] => [

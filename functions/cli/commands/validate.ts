@@ -10,7 +10,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { readPolicyFile } from '../checkout/policy-file.ts';
-import { proposedRecipes, readRecipeFolder } from '../checkout/recipe-files.ts';
+import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/recipe-files.ts';
 import type { Context } from '../model/context.ts';
 import type { Selector } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -35,6 +35,7 @@ export function validate(input: Selector, { cwd }: Pick<Context, 'cwd'>): Comman
   const problems = [...planErrors, ...others.flatMap((file) => file.problems)];
   const warnings = [
     ...read.warnings,
+    ...recipes.flatMap((file) => (file.recipe ? unmergedWarnings(cwd, file) : [])),
     ...(policy?.warnings ?? []),
     ...(read.plan && policy?.policy ? unknownPolicyLines(read.plan, policy.policy, environments) : []),
   ];
