@@ -95,7 +95,7 @@ function activeLine(line: PlanLine, index: number, needs: readonly string[], pla
   const credentials = op.credentialsFor?.(provider).map((credential) => credential.variable) ?? [];
   const own = credentials.length === 0 ? {} : { credentials };
   const declared = op.stack && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
-  const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator } };
+  const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator }, fieldParams: recipe.fieldParams };
   return { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs, secrets: secretsIn(params), ...own, ...declared, ...origin };
 }
 

@@ -9,7 +9,7 @@ import { findRecipeOp, providerOf, type RecipeCatalog, unknownRecipe } from './r
 import { recipeLineSchema } from './recipe-params.ts';
 import { exampleProviders, flowYaml } from './recipes/example.ts';
 import type { Recipe } from './recipes/schema.ts';
-import { expandTemplate, locatorHash } from './recipes/template.ts';
+import { expandTemplate, fieldParams, locatorHash } from './recipes/template.ts';
 import { lineKeys } from './schema.ts';
 
 interface Expansion {
@@ -74,7 +74,11 @@ function expandLine(expansion: Expansion, line: PlanLine, path: PlanPath): PlanL
   else invalid('api', `\`providers.http\` has no API ${quoted(api)}${didYouMean(api, written)}: add it, or remove \`api\``);
   for (const problem of problems) add(() => problem);
   if (problems.length > 0) return line;
-  return { ...line, op: op.kind, recipe: { name, locator: locatorHash(recipe, op), schema, params: expandTemplate(op, api, line.params) } };
+  return {
+    ...line,
+    op: op.kind,
+    recipe: { name, locator: locatorHash(recipe, op), schema, params: expandTemplate(op, api, line.params), fieldParams: fieldParams(op) },
+  };
 }
 
 function reportMissing({ plan, catalog, add, fileProblems }: Expansion, name: string, path: PlanPath, opening: string): void {

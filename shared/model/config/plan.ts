@@ -46,6 +46,9 @@ export type ProviderBlock = { readonly [key: string]: BlockValue };
 /** A path into the file, such as `['changes', 3, 'values', 'DATABASE_URL']`. */
 export type PlanPath = Path;
 
+/** For display only: the fields of a diff that are each set by one recipe parameter. */
+export type FieldParams = readonly { readonly path: string; readonly param: string }[];
+
 /** The recipe that a line uses. */
 export interface RecipeRef {
   /** `<provider>.<op>`. */
@@ -64,7 +67,7 @@ export interface PlanLine {
   readonly dependsOn: readonly string[];
   readonly params: Params;
   /** For a recipe line: the schema of its written parameters, and the op parameters that they expand to. */
-  readonly recipe?: RecipeRef & { readonly schema: z.ZodType; readonly params: Params };
+  readonly recipe?: RecipeRef & { readonly schema: z.ZodType; readonly params: Params; readonly fieldParams: FieldParams };
   readonly at: Position;
 }
 
@@ -112,4 +115,5 @@ export interface ActiveLine {
   /** Names of the credential variables that the provider block refers to. */
   readonly credentials?: readonly string[];
   readonly recipe?: RecipeRef;
+  readonly fieldParams?: FieldParams;
 }

@@ -67,7 +67,11 @@ export type ShownChange = Omit<ResourceChange, 'hash' | 'unreadable' | 'fields' 
   /** For a replacement: the new resource is created before the old one is deleted. */
   readonly createsFirst?: true;
 };
-export type ShownField = Omit<FieldChange, keyof FieldHashes> & { readonly forcesReplacement?: true };
+export type ShownField = Omit<FieldChange, keyof FieldHashes> & {
+  readonly forcesReplacement?: true;
+  /** The recipe parameter that sets the field. */
+  readonly param?: string;
+};
 
 export type Outputs = Readonly<Record<string, Scalar>>;
 

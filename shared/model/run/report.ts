@@ -61,6 +61,8 @@ export interface LineReport {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
+  /** The line's recipe, as `<provider>.<op>`. */
+  readonly recipe?: string;
   readonly status: LineStatus;
   /** Plans only: the source of each value, by dotted path. */
   readonly inputs?: Readonly<Record<string, InputState>>;

@@ -4,7 +4,7 @@ import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { assertReadableItem, isNumber, isRecord, isText } from '../../table/damaged.ts';
 import type { Effect } from '../approval/effect.ts';
 import type { AcceptedDrift } from '../approval/plan-document.ts';
-import type { Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
+import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../iac/tool-work.ts';
 import type { DriftItem } from '../ledger/drift.ts';
@@ -23,6 +23,7 @@ export interface LineSpec {
   readonly op: string;
   readonly params: Params;
   readonly recipe?: RecipeRef;
+  readonly fieldParams?: FieldParams;
   readonly provider: ProviderBlock;
   /** The provider block resolved to ids. If absent, the worker resolves it. */
   readonly account?: Readonly<Record<string, string>>;

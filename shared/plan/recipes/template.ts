@@ -3,7 +3,7 @@
 import { isPlainMap } from '../../errors/quoted.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { sha256 } from '../../json/sha256.ts';
-import { isFrom, type Params } from '../../model/config/plan.ts';
+import { type FieldParams, isFrom, type Params } from '../../model/config/plan.ts';
 import type { Path } from '../../yaml/path.ts';
 import type { Recipe, RecipeOp } from './schema.ts';
 
@@ -25,6 +25,12 @@ export function paramUses(node: unknown, path: Path = []): ParamUse[] {
   if (typeof node !== 'object' || node === null) return [];
   return Object.entries(node).flatMap(([key, inside]) => paramUses(inside, [...path, Array.isArray(node) ? Number(key) : key]));
 }
+
+/** Diffs name matched and managed fields without their section, and other fields by their place in the template. */
+export const fieldParams = ({ http }: RecipeOp): FieldParams =>
+  paramUses(http)
+    .filter(({ as }) => as === 'value')
+    .map(({ name, path }) => ({ path: path.join('.').replace(/^(fields|find\.match|item)\./, ''), param: name }));
 
 /** Turns a line's validated parameters into those of the HTTP op. */
 export function expandTemplate(op: RecipeOp, api: string, given: Params): Params {

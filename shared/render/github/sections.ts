@@ -10,9 +10,11 @@ import {
   changeLabel,
   count,
   driftLabels,
+  fieldName,
   forcesText,
   isReplaced,
   lineStyle,
+  lineType,
   replaceSymbol,
   type StatusStyle,
   sentence,
@@ -65,7 +67,7 @@ export function linesTable(report: RunReport): Block {
   const row = (line: LineReport) => {
     const { glyph, word } = plannedStyle(line, report);
     const summary = isNamedAbove(line, report) ? named(line) : detailsCell(line);
-    return `| ${glyph} | ${code(line.id)} | ${code(`${line.adapter}.${line.op}`)} | ${word} | ${summary} |`;
+    return `| ${glyph} | ${code(line.id)} | ${code(lineType(line))} | ${word} | ${summary} |`;
   };
   return {
     head: '\n| | Line | Op | Status | Details |\n|---|---|---|---|---|\n',
@@ -183,7 +185,7 @@ function lineDetails(line: LineReport): string {
     if (change.fields.length === 0) return [`| ${resource} | | | |`];
     return change.fields.map(
       (field, at) =>
-        `| ${at === 0 ? resource : ''} | ${code(field.path)} | ${sideCell(field.before, field.after)} | ${sideCell(field.after, field.before)}${forcesText(field)} |`,
+        `| ${at === 0 ? resource : ''} | ${code(fieldName(field))} | ${sideCell(field.before, field.after)} | ${sideCell(field.after, field.before)}${forcesText(field)} |`,
     );
   });
   const summary = `<summary>${htmlCode(line.id)}: ${changes.length === 0 ? 'notes' : count(changes.length, 'resource')}</summary>`;

@@ -1,5 +1,5 @@
 import type { Side } from '../../model/op/value.ts';
-import { byRelevance, forcesText, replaceSymbol } from '../text/labels.ts';
+import { byRelevance, fieldName, forcesText, replaceSymbol } from '../text/labels.ts';
 import { type ChangeType, countByChangeType, isDestructive, type PlannedChange } from '../text/planned-changes.ts';
 import { sideMarkup } from '../text/side.ts';
 import { code, mrkdwn } from './mrkdwn.ts';
@@ -54,7 +54,7 @@ function row(planned: PlannedChange, start: string, withLine: boolean): string {
   let text = `${start} ${isDestructive(type) ? `*${verb}*` : verb} ${code(label, 100)}${symbol}${withLine ? ` (line ${code(line, 40)})` : ''}`;
   let shown = 0;
   for (const field of byRelevance(fields)) {
-    const value = `\n      ${code(field.path, 50)}: ${side(field.before, field.after)} → ${side(field.after, field.before)}${forcesText(field)}`;
+    const value = `\n      ${code(fieldName(field), 50)}: ${side(field.before, field.after)} → ${side(field.after, field.before)}${forcesText(field)}`;
     if (shown === 3 || text.length + value.length > maxRowLength) break;
     text += value;
     shown += 1;

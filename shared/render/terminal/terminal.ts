@@ -7,9 +7,11 @@ import {
   changeLabel,
   count,
   driftLabels,
+  fieldName,
   forcesText,
   formatUtc,
   lineStyle,
+  lineType,
   replaceSymbol,
   standaloneDriftMessage,
   statusStyles,
@@ -126,7 +128,7 @@ function lineText(line: LineReport, report: RunReport, widest: number, paint: Pa
       : line.status === 'waiting'
         ? paint(tone, `waiting for ${plain(waits)}`)
         : `${paint(tone, word)}, waiting for ${plain(waits)}`;
-  const first = `${paint(tone, symbol)} ${plain(line.id).padEnd(widest)}  ${plain(line.adapter)}.${plain(line.op)}  ${state}`;
+  const first = `${paint(tone, symbol)} ${plain(line.id).padEnd(widest)}  ${plain(lineType(line))}  ${state}`;
   return [
     first,
     ...changeTexts(line),
@@ -153,7 +155,7 @@ function changeTexts(line: LineReport): string[] {
     .flatMap((change) => [
       `    ${change.replaces ? replaceSymbol(change) : statusStyles[change.kind].symbol} ${change.adopts || change.as ? `${changeLabel(change)} ` : ''}${plain(change.label)}${replacedText(change)}`,
       ...change.fields.map(
-        (field) => `        ${plain(field.path)}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
+        (field) => `        ${plain(fieldName(field))}: ${sideText(field.before, field.after)} → ${sideText(field.after, field.before)}${forcesText(field)}`,
       ),
     ]);
 }

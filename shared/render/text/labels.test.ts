@@ -32,6 +32,16 @@ describe('line status labels', () => {
     });
   });
 
+  it.each([
+    [['create', 'unchanged'], '+'],
+    [['update'], '~'],
+    [['create', 'delete'], '~'],
+    [['delete'], '-'],
+  ] as const)('an applied line with %j shows as %s', (kinds, symbol) => {
+    const changes = kinds.map((kind) => ({ key: kind, label: kind, kind, fields: [] }));
+    expect(lineStyle(lineOf('stack', { changes }))).toMatchObject({ symbol, word: 'applied' });
+  });
+
   it('count pluralizes', () => {
     expect([count(0, 'line'), count(1, 'line'), count(2, 'line'), count(2, 'entry', 'entries')]).toEqual(['0 lines', '1 line', '2 lines', '2 entries']);
   });

@@ -47,11 +47,22 @@ export function lineStyle(line: LineReport, run?: Pick<RunReport, 'kind' | 'stat
   if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined) return { ...statusStyles.rolled_back, symbol: '~', word: 'restored' };
   if (line.status === 'destroyed' && !deletedResources(line) && run?.restores) return statusStyles.unchanged;
   if (line.status === 'destroyed' && !deletedResources(line)) return { ...style, glyph: '▫️', word: 'forgotten' };
+  if (line.status === 'applied') return { ...style, symbol: appliedSymbol(line) };
   if (line.status === 'unchanged' && line.earlier) return { ...statusStyles.applied, word: 'already applied' };
   if (run && run.kind !== 'plan' && unsuccessfulStatuses.has(run.status) && plannedStatuses.has(line.status))
     return { glyph: '▫️', symbol: '=', word: `not applied (${style.word})`, tone: 'same' };
   return style;
 }
+
+/** `+` if the line only created resources, `-` if it only deleted some, otherwise `~`. */
+function appliedSymbol({ changes }: LineReport): StatusStyle['symbol'] {
+  const [kind = 'create', ...others] = new Set(changes.map((change) => (change.replaces ? 'update' : change.kind)).filter((one) => one !== 'unchanged'));
+  return others.length > 0 ? '~' : statusStyles[kind].symbol;
+}
+
+/** A line's recipe or op, and a field's parameter or path: the names that the plan file uses. */
+export const lineType = ({ adapter, op, recipe }: LineReport): string => recipe ?? `${adapter}.${op}`;
+export const fieldName = ({ path, param }: ShownField): string => param ?? path;
 
 export const isReplaced = ({ changes }: Pick<LineReport, 'changes'>): boolean => changes.some(({ replaces }) => replaces === true);
 

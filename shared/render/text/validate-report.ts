@@ -49,13 +49,14 @@ const change = z.looseObject({
   kind: z.enum(['create', 'update', 'delete', 'unchanged']),
   label: text,
   as: z.enum(['import', 'forget', 'move']).optional(),
-  fields: z.array(z.looseObject({ path: text, before: side, after: side })),
+  fields: z.array(z.looseObject({ path: text, param: text.optional(), before: side, after: side })),
 });
 
 const line = z.looseObject({
   id: text,
   adapter: text,
   op: text,
+  recipe: text.optional(),
   status: oneOf(statusStyles),
   changes: z.array(change),
   outputs: z.record(text, scalar.nullable()),

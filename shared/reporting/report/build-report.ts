@@ -9,7 +9,7 @@ import type { LineReport, LineStatus, ManualTodo, RunReport, RunStatus } from '.
 import type { Run } from '../../model/run/run.ts';
 import { hasCrashed } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval, kindOf } from '../../model/run/run-kind.ts';
-import type { LineResult, RunLine } from '../../model/run/run-line.ts';
+import type { LineResult, LineSpec, RunLine } from '../../model/run/run-line.ts';
 import { type LineDrift, mergeLineDrift } from './drift-of-lines.ts';
 import { collectWarnings } from './warnings.ts';
 
@@ -21,9 +21,10 @@ function mergedResult(line: RunLine): LineResult {
   const notes = { ...before.notes, ...now.notes };
   const left = now.kept ? { kept: now.kept } : {};
   if (now.status === 'rollback_failed') return { ...before, status: 'rollback_failed', notes, ...left, ...(now.problem ? { problem: now.problem } : {}) };
-  const untouched = 'unrestored' in notes && !('restored' in notes || 'undone' in notes);
-  // A line reads as unchanged when an earlier attempt or round made its update.
-  const wrote = before.status === 'applied' || (before.status === 'unchanged' && 'restored' in notes);
+  const reverted = 'restored' in notes || 'undone' in notes;
+  const untouched = 'unrestored' in notes && !reverted;
+  // A line reads as unchanged when an earlier attempt or round made its changes.
+  const wrote = before.status === 'applied' || (before.status === 'unchanged' && reverted);
   const undone = now.status === 'rolled_back' && wrote && before.stack === undefined && !untouched;
   return { ...before, status: undone ? 'rolled_back' : before.status, notes, ...left };
 }
@@ -39,6 +40,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
   const base = { id: spec.id, adapter: spec.adapter, op: spec.op, status, changes, outputs };
   return {
     ...base,
+    ...(spec.recipe && { recipe: spec.recipe.name, changes: withParamNames(spec, changes) }),
     ...(inputs ? { inputs } : {}),
     ...(problem ? { problem } : {}),
     ...(waitingFor === undefined ? {} : { waitingFor }),
@@ -48,6 +50,9 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
     ...(before ? { earlier: before } : {}),
   };
 }
+
+const withParamNames = ({ fieldParams = [] }: LineSpec, changes: LineReport['changes']): LineReport['changes'] =>
+  changes.map((change) => ({ ...change, fields: change.fields.map((field) => ({ ...field, ...fieldParams.find(({ path }) => path === field.path) })) }));
 
 function withoutFingerprint({ shown: _, ...todo }: NonNullable<LineResult['manual']>): ManualTodo {
   return todo;
