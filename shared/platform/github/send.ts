@@ -6,9 +6,9 @@ import type { RetryPolicy } from '../../adapters/http/retry.ts';
 import { nextStep } from '../../adapters/http/retry.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { ResponseTooLarge, readBytes } from '../read-bytes.ts';
 import type { FailedCall } from './failed-call.ts';
 import { describeFailedCall, failedCall } from './failed-call.ts';
-import { ResponseTooLarge, readBytes } from './read-bytes.ts';
 
 /** A GitHub request in Octokit's format. Parameters not used in the route go into the query or body. */
 export interface GithubCall {

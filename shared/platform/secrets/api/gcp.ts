@@ -11,7 +11,7 @@ const grant = z.object({ access_token: z.string().min(1) });
 
 export async function readGcp(session: Session, { project, name, version }: ReferenceTo<'gcp-sm'>): Promise<string> {
   const body = new URLSearchParams({ grant_type: 'urn:ietf:params:oauth:grant-type:jwt-bearer', assertion: await signAssertion(session) });
-  const token = session.protect((await session.json(tokenUrl, grant, { method: 'POST', body })).access_token);
+  const token = await session.accessToken(async () => (await session.json(tokenUrl, grant, { method: 'POST', body })).access_token);
   const url = `https://secretmanager.googleapis.com/v1/projects/${project}/secrets/${name}/versions/${version}:access`;
   const { text } = await session.json(url, gcpPayload, { headers: { authorization: `Bearer ${token}` } });
   if (text === undefined) throw new LookupFailed('the secret is not UTF-8 text');

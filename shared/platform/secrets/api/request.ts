@@ -1,38 +1,45 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { z } from 'zod';
+import { nextStep, type RetryPolicy } from '../../../adapters/http/retry.ts';
+import { systemClock } from '../../clock.ts';
+import { ResponseTooLarge, readBytes } from '../../read-bytes.ts';
 import { LookupFailed, parseJson } from './session.ts';
 
 const maxBytes = 4 * 1024 * 1024;
-const retryDelaysMs = [200, 1000];
+const retryPolicy: RetryPolicy = { retries: 2, baseMs: 400, random: Math.random };
 
 /** Retries rate limits, server errors and lost responses. Never follows a redirect, which would forward the token. @throws LookupFailed */
 export async function requestJson<T>(url: string, schema: z.ZodType<T>, request: RequestInit): Promise<T> {
-  let response = await send(url, request);
-  for (const wait of retryDelaysMs) {
-    if (request.signal?.aborted || (response && response.status !== 429 && response.status < 500)) break;
-    await delay(wait);
-    response = await send(url, request);
-  }
+  const response = await sendWithRetries(url, request);
   if (!response) throw new LookupFailed(request.signal?.aborted ? 'the request timed out' : 'the request failed: check the server address and its certificate');
-  if (response.status !== 200) throw new LookupFailed(`${describeStatus(response.status)} (HTTP ${response.status})`);
+  if (response.status !== 200) throw new LookupFailed(`${describeStatus(response.status)} (HTTP ${response.status})`, response.status);
   const body = parseJson(response.text, schema);
   if (body === undefined) throw new LookupFailed('the response has an unexpected format');
   return body;
 }
 
-async function send(url: string, request: RequestInit): Promise<{ status: number; text: string } | undefined> {
+interface StoreResponse {
+  readonly status: number;
+  readonly retryAfter: string | null;
+  readonly text: string;
+}
+
+async function sendWithRetries(url: string, request: RequestInit): Promise<StoreResponse | undefined> {
+  for (let attempt = 0; ; attempt += 1) {
+    const response = await send(url, request);
+    // A lookup changes nothing, so even a 500 is safe to retry.
+    const next = nextStep({ ...response, busy: (response?.status ?? 0) >= 500, idempotent: true, attempt }, retryPolicy, systemClock.now());
+    if (next.step !== 'wait' || request.signal?.aborted) return response;
+    await delay(next.ms);
+  }
+}
+
+async function send(url: string, request: RequestInit): Promise<StoreResponse | undefined> {
   try {
-    const response = await fetch(url, { ...request, redirect: 'manual' });
-    const chunks: Uint8Array[] = [];
-    let size = 0;
-    for await (const chunk of response.body ?? []) {
-      size += chunk.length;
-      if (size > maxBytes) throw new LookupFailed('the response is larger than 4 MiB');
-      chunks.push(chunk);
-    }
-    return { status: response.status, text: Buffer.concat(chunks).toString('utf8') };
+    const { status, headers, body } = await fetch(url, { ...request, redirect: 'manual' });
+    return { status, retryAfter: headers.get('retry-after'), text: new TextDecoder().decode(await readBytes(body, maxBytes)) };
   } catch (error) {
-    if (error instanceof LookupFailed) throw error;
+    if (error instanceof ResponseTooLarge) throw new LookupFailed('the response is larger than 4 MiB');
     return undefined;
   }
 }

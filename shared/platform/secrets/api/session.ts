@@ -1,7 +1,15 @@
 import type { z } from 'zod';
 
 /** The message is a clause for `Resolution.why`. It never quotes a response or a setting's value. */
-export class LookupFailed extends Error {}
+export class LookupFailed extends Error {
+  /** The HTTP status, if the store refused the request. */
+  readonly status: number | undefined;
+
+  constructor(message: string, status?: number) {
+    super(message);
+    this.status = status;
+  }
+}
 
 /** What a store's client can use during one lookup. Methods throw LookupFailed. */
 export interface Session {
@@ -12,6 +20,8 @@ export interface Session {
   optional(name: string): Promise<string | undefined>;
   /** Registers a derived credential with the redactor and returns it. */
   protect(value: string): string;
+  /** Returns the protected access token that this environment's lookups in the store share. Calls `request` if there is none yet. */
+  accessToken(request: () => Promise<string>): Promise<string>;
   json<T>(url: string, schema: z.ZodType<T>, request: RequestInit): Promise<T>;
   now(): number;
 }

@@ -30,6 +30,8 @@ const routes: Record<string, unknown> = {
   [`${mounts}/old/db`]: { data: { type: 'kv', path: 'old/', options: null } },
   '/v1/old/db': { data: { key: value, nested: {}, copy: token } },
   [`${mounts}/team/kv/db`]: { data: { type: 'kv', path: 'team/kv/', options: { version: '2' } } },
+  [`${mounts}/team/kv/data/db`]: { data: { type: 'kv', path: 'team/kv/', options: { version: '2' } } },
+  [`${doppler}HUGE`]: 'x'.repeat(4 * 1024 * 1024),
   '/v1/team/kv/data/db': { data: { data: { key: value }, metadata: { version: 3 } } },
   [`${mounts}/auth/token/lookup-self`]: { data: { type: 'token', path: 'auth/token/' } },
   '/oauth2.googleapis.com/token': { access_token: token },
@@ -38,7 +40,7 @@ const routes: Record<string, unknown> = {
 };
 
 let requests: { headers: IncomingHttpHeaders; body: string }[] = [];
-let faults: number[] = [];
+let faults: (number | undefined)[] = [];
 let redactor = createRedactor();
 const server = createServer(async (request, response) => {
   requests.push({ headers: request.headers, body: await text(request) });
@@ -95,6 +97,7 @@ test.each(['doppler://shop/dev/KEY', 'op://shop/Main DB/live/key', 'op://v1/i1/f
 
 test.each([
   ['doppler://shop/dev/GONE', 'does not exist'],
+  ['doppler://shop/dev/HUGE', 'larger than 4 MiB'],
   ['op://shop/i1/key', 'more than one field'],
   ['op://shop/i1/f0', 'is empty'],
   ['op://shop/../key', 'the item .. was not found'],
@@ -121,10 +124,31 @@ test.each([
   [307, 'redirected', 1],
   [200, 'unexpected format', 1],
   [429, value, 2],
+  [500, value, 2],
 ])('handles HTTP %i without quoting the body', async (status, result, count) => {
   faults = [status];
   expect(await resolve('doppler://shop/dev/KEY')).toContain(result);
   expect(requests).toHaveLength(count);
+});
+
+test.each([
+  ['taem/kv/db', [403], 'no engine is mounted there'],
+  ['team/kv/db', [undefined, 403], 'needs `read` on team/kv/data/db'],
+  ['team/kv/data/db', [undefined, 403], 'write vault://team/kv/db#key'],
+  ['team/kv/data/db', [undefined, 404], 'write vault://team/kv/db#key'],
+])('explains why Vault refuses %s with %j', async (path, statuses, advice) => {
+  faults = statuses;
+  expect(await resolve(`vault://${path}#key`)).toContain(advice);
+});
+
+test('requests one Google token per environment, and another after a failure', async () => {
+  const stored = new Map(['preview', 'production'].map((environment) => [`${environment}/LOCKKEEPER_GCP_CREDENTIALS`, settings.GCP_CREDENTIALS]));
+  const source = secretStores(stored, redactor);
+  const read = (environment: string) => source.resolve(environment, { scheme: 'gcp-sm', project: 'shop', name: 'db', version: 'latest' });
+  faults = [400];
+  expect(await read('preview')).toMatchObject({ found: false });
+  expect(await Promise.all(['preview', 'preview', 'preview', 'production'].map(read))).toEqual(Array(4).fill({ found: true, value }));
+  expect(requests.filter(({ body }) => body.includes('assertion'))).toHaveLength(3);
 });
 
 test('rejects invalid settings before any request', async () => {

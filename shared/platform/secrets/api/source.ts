@@ -20,6 +20,14 @@ export interface ApiSourceOptions {
 /** Reads external stores through their APIs. After a timeout, later lookups in that store fail at once, so that the step ends in time. */
 export function apiSource(options: ApiSourceOptions): SecretSource {
   const timedOut = new Set<string>();
+  // A source serves one job, which ends long before a token expires.
+  const tokens = new Map<string, Promise<string>>();
+  function sharedToken(store: string, request: () => Promise<string>): Promise<string> {
+    const token = tokens.get(store) ?? request();
+    tokens.set(store, token);
+    token.catch(() => tokens.delete(store));
+    return token;
+  }
   return {
     async resolve(environment, reference) {
       const store = `${environment}/${reference.scheme}`;
@@ -27,7 +35,8 @@ export function apiSource(options: ApiSourceOptions): SecretSource {
       const signal = AbortSignal.timeout(Math.ceil(options.timeoutMs));
       const credentials: string[] = [];
       try {
-        const value = await read(openSession(options, environment, signal, credentials), reference);
+        const session = openSession(options, environment, signal, credentials, (request) => sharedToken(store, request));
+        const value = await read(session, reference);
         if (credentials.some((credential) => value.trim() === credential.trim())) return { found: false, why: 'the secret is the store’s own credential' };
         return value === '' ? { found: false, why: 'the secret is empty' } : { found: true, value };
       } catch (error) {
@@ -48,7 +57,13 @@ function read(session: Session, reference: SecretReference): Promise<string> {
 }
 
 /** @param credentials collects every credential that the lookup uses. */
-function openSession({ settings, redactor }: ApiSourceOptions, environment: string, signal: AbortSignal, credentials: string[]): Session {
+function openSession(
+  { settings, redactor }: ApiSourceOptions,
+  environment: string,
+  signal: AbortSignal,
+  credentials: string[],
+  sharedToken: Session['accessToken'],
+): Session {
   const lookUp = (name: string): Promise<Resolution> => settings.resolve(environment, { scheme: 'env', name });
   async function required(name: string): Promise<string> {
     const setting = await lookUp(name);
@@ -62,6 +77,7 @@ function openSession({ settings, redactor }: ApiSourceOptions, environment: stri
   }
   return {
     protect,
+    accessToken: (request) => sharedToken(request).then(protect),
     credential: async (name) => protect(await required(name)),
     server: async (name) => serverUrl(await required(name)),
     optional: (name) => lookUp(name).then((setting) => (setting.found ? setting.value.trim() : undefined)),
