@@ -29,7 +29,9 @@ export async function recordDashboardRequest(
     const item = { format: 1, repository, ...marker, ...request, ...more, state, status: 'ticked', since, group: repository };
     return (version: string) => ({ put: { ...item, version } });
   };
-  const free = request.by ? any(absent, equal('state', 'nameless'), all(equal('state', 'withdrawn'), below('at', request.at))) : absent;
+  // GitHub's times are whole seconds. A check in the second of a withdrawal came after it: `findCheckboxEdits` drops those that came before.
+  const withdrawnBefore = all(equal('state', 'withdrawn'), any(below('at', request.at), equal('at', request.at)));
+  const free = request.by ? any(absent, equal('state', 'nameless'), withdrawnBefore) : absent;
   for (;;) {
     const first = await write(ports, dashboardRequestKey(repository, checkboxId(marker)), put({}), free);
     if (first.won) return checkboxId(marker);

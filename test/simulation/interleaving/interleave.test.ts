@@ -23,6 +23,10 @@ test(`in ${here} interleavings, each dashboard request ends once and the issue m
   expect(tally['taken back']).toBeGreaterThan(0);
 });
 
+test('a checkbox that is cleared and selected again within one second is not lost', async () => {
+  expect((await play(3409)).broken).toEqual([]);
+});
+
 /** Runs interleavings against a mutant in a child process, until the first violation. */
 async function saidOf(mutant: string, from: number): Promise<string> {
   const child = spawn(process.execPath, ['--import', './test/mutation/register.ts', 'test/simulation/interleaving/run.ts', '--from', String(from)], {
