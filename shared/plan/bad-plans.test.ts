@@ -110,7 +110,7 @@ const shape: readonly BadPlan[] = [
 
 const lines: readonly BadPlan[] = [
   ['is text', withLines('  - hello\n'), 'PLAN_INVALID', 6, 5, 'entry 1 of `changes`: this must be a map, not text'],
-  ['has no id', withLines('  - adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 5, '`id` is missing: write text'],
+  ['has no id', withLines('  - adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 5, '`id` is missing: give it a value. Unique name'],
   ['has an id with capitals', withLines('  - id: Db\n    adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 9, 'lower-case letters'],
   ['has a number for an id', withLines('  - id: 7\n    adapter: neon\n    op: branch\n'), 'PLAN_INVALID', 6, 9, '`id` must be text, not a number'],
   ['has no op', withLines('  - id: db\n    adapter: neon\n'), 'PLAN_INVALID', 6, 5, '`op` is missing'],

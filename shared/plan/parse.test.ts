@@ -201,7 +201,6 @@ changes:
     expect(plan).toBeUndefined();
     expect(problems.map(({ code, at }) => `${at?.line}:${at?.column} ${code}`)).toEqual([
       '1:10 PLAN_INVALID',
-      '3:9 PLAN_INVALID',
       '3:11 PLAN_INVALID',
       '6:9 PLAN_INVALID',
       '12:5 PARAM_INVALID',

@@ -12,5 +12,5 @@ plan:
 steps:
   - open: feat
     expect: { lines: { login: applied, cb: waiting } }
-  - deploy: ready
+  - deployment: READY
     expect: { status: failed, lines: { db: rolled_back, login: rolled_back }, managed: 0 }

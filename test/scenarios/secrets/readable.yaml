@@ -24,8 +24,8 @@ steps:
     expect:
       status: complete
       warnings:
-        - { code: SECRET_READABLE, says: Move `vars.A` }
-        - { code: SECRET_READABLE, says: Move `vars.B` }
+        - { code: SECRET_READABLE, says: variable A }
+        - { code: SECRET_READABLE, says: variable B }
         - { code: SECRET_READABLE, says: "`secrets.D` is a literal" }
       lines:
         login: { changes: '"connection_params","before":{"state":"absent"},"after":{"state":"sensitive"}' }
