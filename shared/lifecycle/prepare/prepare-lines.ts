@@ -156,10 +156,10 @@ function ledgerLineWriter(
 }
 
 function specOf(ports: Pick<Ports, 'registry'>, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
-  const { id, adapter, op, params, provider, needs, recipe } = line;
+  const { id, adapter, op, params, provider, needs, recipe, fieldParams } = line;
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
   const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [], ...(recipe && { recipe }) };
-  return { ...spec, ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
+  return { ...spec, ...(fieldParams && { fieldParams }), ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
 }
 
 /** Returns the paths from this op's `drift.show` entries (`<adapter>.<op>#<path>`). */

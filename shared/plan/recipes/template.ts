@@ -30,7 +30,7 @@ export function paramUses(node: unknown, path: Path = []): ParamUse[] {
 export const fieldParams = ({ http }: RecipeOp): FieldParams =>
   paramUses(http)
     .filter(({ as }) => as === 'value')
-    .map(({ name, path }) => ({ path: path.join('.').replace(/^(fields|find\.match|item)\./, ''), param: name }));
+    .map(({ name, path }) => ({ path: path.join('.').replace(/^(fields|find\.match|item|request)\./, ''), param: name }));
 
 /** Turns a line's validated parameters into those of the HTTP op. */
 export function expandTemplate(op: RecipeOp, api: string, given: Params): Params {
