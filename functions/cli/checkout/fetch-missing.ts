@@ -1,4 +1,4 @@
-import { git } from './git.ts';
+import { git, isShallow } from './git.ts';
 import type { Release } from './release.ts';
 
 /** Usually reaches the point where a pull request left the default branch. */
@@ -14,8 +14,7 @@ export async function fetchMissing({ folder, repository: { defaultBranch }, sha 
   const [local, tracking] = [`refs/heads/${defaultBranch}`, `refs/remotes/origin/${defaultBranch}`];
   const missing = [...((await has(tracking)) || (await has(local)) ? [] : [`${local}:${tracking}`]), ...((await has(sha)) ? [] : [sha])];
   for (const refspec of missing) {
-    const shallow = await git(folder, 'rev-parse', '--is-shallow-repository');
-    const limit = shallow.ok && shallow.text.trim() === 'true' ? [`--depth=${depth}`] : [];
+    const limit = (await isShallow(folder)) ? [`--depth=${depth}`] : [];
     const fetched = await git(folder, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules', ...limit, 'origin', refspec);
     const what = refspec === sha ? `commit ${sha.slice(0, 7)}` : defaultBranch;
     note(fetched.ok ? `Fetched ${what} from origin: it was not in this checkout.` : `Could not fetch ${what} from origin: ${fetched.stderr}`);

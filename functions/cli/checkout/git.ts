@@ -28,3 +28,8 @@ export const gitWith =
       return { ok: false, status: typeof code === 'number' ? code : null, stderr: (stderr || message).trim().split('\n')[0] ?? '' };
     }
   };
+
+export async function isShallow(folder: string): Promise<boolean> {
+  const result = await git(folder, 'rev-parse', '--is-shallow-repository');
+  return result.ok && result.text.trim() === 'true';
+}

@@ -110,3 +110,22 @@ describe('the policy while the remote is unreachable', () => {
     expect(await lastFetchedPolicy(remote)).toBeUndefined();
   });
 });
+
+describe('in a shallow clone that is behind its remote', () => {
+  it.each([
+    { depth: 1, fetched: '1' },
+    { depth: 2, fetched: '4' },
+  ])('fetches the policy, keeps a depth of $depth and accepts the commit', async ({ depth, fetched }) => {
+    const [, commit = ''] = ['a', 'b'].map((text) => clone.commit({ 'notes.md': text }));
+    clone.git('push', '--quiet');
+    const root = join(clone.folder, '..', 'shallow');
+    clone.git('clone', '--quiet', `--depth=${depth}`, `file://${clone.origin}`, root);
+    clone.commit({ 'notes.md': 'c' });
+    const tip = clone.commit({ 'lockkeeper.yaml': 'version: 1\nstack: Releases\n' });
+    clone.git('push', '--quiet');
+
+    expect(await fetchPolicy({ ...remote, root })).toMatchObject({ stack: 'Releases' });
+    await assertPushed({ ...remote, root }, { commit, branch: 'main', path });
+    expect([tip, commit].map((from) => clone.git('-C', root, 'rev-list', '--count', from))).toEqual([fetched, String(depth)]);
+  });
+});

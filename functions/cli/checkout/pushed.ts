@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
-import { git } from './git.ts';
+import { git, isShallow } from './git.ts';
 import { type Remote, remoteTip } from './remote.ts';
 
 /** Returns the plan file's POSIX path from the repository root. @throws LockkeeperError USAGE if it is outside. */
@@ -30,9 +30,11 @@ export async function assertPushed(remote: Remote, { commit, branch, path, pullR
   const tip = await remoteTip(remote, branch);
   if (tip === commit) return;
   if (tip === undefined) throw notPushed(`Branch ${branch} does not exist on ${remote.remote}.`, `Push it: \`git push ${remote.remote} ${branch}\`.`);
+  // With history cut off, git can deny that a commit is an ancestor although it is.
+  if (await isShallow(remote.root)) return;
   await git(remote.root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote.remote, `refs/heads/${branch}`);
   const behind = await git(remote.root, 'merge-base', '--is-ancestor', commit, tip);
-  // Status 1 means "not an ancestor". Other failures, as in a shallow clone, are inconclusive.
+  // Status 1 means "not an ancestor". Other failures are inconclusive.
   if (!behind.ok && behind.status === 1) {
     throw notPushed(`Commit ${commit.slice(0, 7)} is not on ${branch} at ${remote.remote}.`, `Push it: \`git push ${remote.remote} ${branch}\`.`);
   }

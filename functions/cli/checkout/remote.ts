@@ -2,7 +2,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { policyFrom } from '../../../shared/policy/read.ts';
-import { git } from './git.ts';
+import { git, isShallow } from './git.ts';
 import { remoteAddress } from './repository.ts';
 
 /** A checkout's GitHub repository. */
@@ -33,10 +33,17 @@ export async function findRemote(folder: string): Promise<Remote> {
 /** Fetches the policy from the remote's default branch, because the local copy may be old or edited. @throws LockkeeperError CODE_HOST, POLICY_INVALID */
 export async function fetchPolicy({ root, remote }: Remote): Promise<Policy> {
   const head = await git(root, 'ls-remote', remote, 'HEAD');
-  const fetched = head.ok ? await git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, 'HEAD') : head;
+  const fetched = head.ok ? await git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', ...(await depthLimit(root)), remote, 'HEAD') : head;
   const tip = head.ok ? head.text.split(/\s/)[0] : undefined;
   if (!fetched.ok || !tip) throw unreachableError(remote, fetched.ok ? 'it has no default branch' : fetched.stderr);
   return policyFrom(await fileAt(root, tip, policyPath));
+}
+
+/** In CI's checkout of one commit, an unlimited fetch would download the whole history. In any other, a limit would cut history off. */
+async function depthLimit(root: string): Promise<string[]> {
+  if (!(await isShallow(root))) return [];
+  const withParent = await git(root, 'rev-list', '--all', '--min-parents=1', '--max-count=1');
+  return withParent.ok && withParent.text === '' ? ['--depth=1'] : [];
 }
 
 /** Reads the policy of the last fetched default branch, offline. Returns undefined if that branch is unknown. */
