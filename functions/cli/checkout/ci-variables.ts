@@ -29,6 +29,12 @@ function githubFacts(environment: Environment): Facts {
   });
 }
 
+/** Whether this GitHub Actions job is for a pull request from another repository. A deleted fork has no `repo`. */
+export function isForkEvent(environment: Environment): boolean {
+  const { pull_request: pull, repository } = githubEvent(environment['GITHUB_EVENT_PATH']);
+  return pull !== undefined && pull.head?.repo?.id !== repository?.id;
+}
+
 function gitlabFacts(environment: Environment): Facts {
   return withoutEmpty({
     branch: environment['CI_MERGE_REQUEST_SOURCE_BRANCH_NAME'] || environment['CI_COMMIT_REF_NAME'],
@@ -80,8 +86,11 @@ export const inCi = (environment: Environment): boolean =>
 
 interface GithubEvent {
   readonly number?: number;
-  readonly pull_request?: { readonly number?: number; readonly head?: { readonly sha?: string; readonly ref?: string } };
-  readonly repository?: { readonly default_branch?: string };
+  readonly pull_request?: {
+    readonly number?: number;
+    readonly head?: { readonly sha?: string; readonly ref?: string; readonly repo?: { readonly id?: number } | null };
+  };
+  readonly repository?: { readonly id?: number; readonly default_branch?: string };
 }
 
 /** Reads the workflow's event payload. Returns an empty object if it is missing or invalid. */

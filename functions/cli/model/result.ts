@@ -1,4 +1,5 @@
 import type { Problem } from '../../../shared/errors/error.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
 import type { Painter } from '../../../shared/render/terminal/paint.ts';
 
 /** Rendering settings for text output. */
@@ -18,6 +19,8 @@ export interface CommandResult {
   readonly problem?: Problem;
   /** The fields of the JSON output other than `ok`, `command` and `error`. */
   readonly document: Readonly<Record<string, unknown>>;
+  /** Set by commands that report a run, for front ends that render it themselves. */
+  readonly report?: RunReport;
   readonly text: (screen: Screen) => string;
   /** The text in chunks, for output too large to build in memory. */
   readonly pieces?: (screen: Screen) => Iterable<string>;

@@ -19,6 +19,7 @@ export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts
   const commands = pending && decisionCommands(pending.digest, flags);
   return {
     exit,
+    report,
     ...(exit === 0 ? {} : { problem: problemOfReport(report, flags) }),
     document: { ...documentOf(report, facts), ...(pending ? { run: report.run, digest: pending.digest, expiresAt: pending.expiresAt, commands } : {}) },
     text: (screen) =>

@@ -22,7 +22,7 @@ import type { Block } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 
 /** Where the approval request is displayed. That channel's instructions come first. */
-export type GitHubChannel = 'check' | 'comment';
+export type GitHubChannel = 'check' | 'comment' | 'summary';
 
 /** Renders an open approval request: destructive changes, instructions, expiry, approvers and digest. */
 export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
@@ -95,6 +95,7 @@ function alreadyApplied({ done = [] }: RunReport): string[] {
 
 function approvalInstructions(digest: string, on: GitHubChannel, stack = '<stack>'): string {
   const typed = `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`;
+  if (on === 'summary') return `Use the buttons on the commit’s Lockkeeper check, or ${typed}`;
   if (on === 'check') return `Press **Approve** or **Reject** above, or ${typed}`;
   return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, use the buttons on the check, or ${typed}`;
 }

@@ -6,7 +6,7 @@ import { outcomeOf } from '../text/outcome.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
 import { shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
-import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
+import { approvalSection, decisionsSection, type GitHubChannel, replanSection } from './approval-sections.ts';
 import {
   alreadyAppliedSection,
   detailsSection,
@@ -25,6 +25,13 @@ export const MAX_COMMENT_LENGTH = 60_000;
 /** Space reserved for {@link omissionNote}. */
 const OMISSION_NOTE_LENGTH = 600;
 
+interface CommentOptions {
+  readonly longest?: number;
+  readonly marker?: string;
+  /** `summary` words the approval instructions for a job summary. */
+  readonly channel?: GitHubChannel;
+}
+
 export interface Comment {
   /** Hidden text, unique per plan and environment, that later runs use to find the comment. */
   readonly marker: string;
@@ -35,10 +42,10 @@ export interface Comment {
  * Renders the pull request comment for a plan and environment. Deterministic. If it is too long, drops details, warnings, drift and table rows
  * in that order, and notes the omission.
  */
-export function renderComment(report: ShownReport, options: { readonly longest?: number; readonly marker?: string } = {}): Comment {
+export function renderComment(report: ShownReport, options: CommentOptions = {}): Comment {
   const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
   const blocks = [
-    approval,
+    () => approvalSection(report, options.channel ?? 'comment'),
     manualStepsSection,
     problemsSection,
     replanSection,
@@ -56,8 +63,6 @@ export function renderComment(report: ShownReport, options: { readonly longest?:
   const { text, left } = shorten(blocks, (options.longest ?? MAX_COMMENT_LENGTH) - head.length - foot.length - OMISSION_NOTE_LENGTH, (part) => part.length);
   return { marker, body: head + text + omissionNote(left, report) + foot };
 }
-
-const approval = (report: ShownReport) => approvalSection(report, 'comment');
 
 export const commentMarker = (plan: string, environment: string): string => `<!-- lockkeeper: ${pair(plan, environment)} -->`;
 

@@ -30,7 +30,7 @@ export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): 
   return { run: (request) => send('run', request), decide: (request) => send('decide', request) };
 }
 
-const isTransient = (status: number): boolean => status === 0 || status === 429 || status >= 500;
+export const isTransient = (status: number): boolean => status === 0 || status === 429 || status >= 500;
 
 function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>>, problem?: z.infer<typeof refusal>['problem']): LockkeeperError {
   const hint = 'The request may have been recorded: check `lockkeeper runs` with the same --stack before you repeat it.';

@@ -41,7 +41,7 @@ const outdated = (name: string): LockkeeperError =>
   });
 
 /** Adapts an installation to the session interface used for polling. */
-export function remoteSession({ store }: Installation): RecoverableSession {
+export function remoteSession({ store }: Pick<Installation, 'store'>): RecoverableSession {
   const session = { holds: false, store, since: 0 };
   return { current: () => session };
 }

@@ -1,0 +1,66 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { repositoryRoot, resolveProjectFolder } from '../checkout/project-folder.ts';
+import { pathInRepository } from '../checkout/pushed.ts';
+import { parseCommandLine } from '../command-line.ts';
+import type { Context } from '../model/context.ts';
+import type { Invocation } from '../model/input.ts';
+import { defaultWaitSeconds } from '../runs/poll-run.ts';
+
+const text = z.string().optional();
+const seconds = z.coerce.number('expected a number of seconds').int().positive();
+
+/** Repeats the defaults of action.yml, because the runner does not apply them to an expression that is empty. */
+export const inputSchema = z.object({
+  command: z.enum(['validate', 'plan', 'apply', 'destroy']).default('validate'),
+  stack: text,
+  'role-to-assume': z.string().startsWith('arn:', 'expected the ARN of an IAM role').optional(),
+  'role-duration-seconds': seconds.min(900).max(43_200).default(3600),
+  'aws-region': text,
+  environment: text,
+  'working-directory': z.string().default('.'),
+  plan: z.string().default('release.plan.yaml'),
+  pr: text,
+  branch: text,
+  sha: text,
+  wait: z.stringbool({ truthy: ['true'], falsy: ['false'] }).default(false),
+  'if-approval-required': z.enum(['fail', 'continue', 'wait']).default('fail'),
+  'wait-timeout': seconds.default(defaultWaitSeconds),
+});
+
+export type Inputs = z.infer<typeof inputSchema>;
+
+export interface Step {
+  readonly inputs: Inputs;
+  readonly invocation: Invocation;
+  /** The command runs in the repository root, so that every path it reports is one that GitHub can annotate. */
+  readonly root: string;
+}
+
+export const inputError = (name: keyof Inputs, reason: string): LockkeeperError =>
+  new LockkeeperError({ code: 'USAGE', message: `Input \`${name}\`: ${reason}.`, hint: 'Correct it under `with` in the workflow file.' });
+
+/** Reads the `INPUT_*` variables, and passes them through the CLI's parser. @throws LockkeeperError USAGE */
+export function readStep({ environment, cwd, version }: Pick<Context, 'environment' | 'cwd' | 'version'>): Step {
+  const inputs = readInputs(environment);
+  const folder = resolve(cwd, inputs['working-directory']);
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) throw inputError('working-directory', `${folder} is not a folder`);
+  const { command, stack, environment: env, plan, pr, branch, sha } = inputs;
+  // With `=`, no value can be read as another flag.
+  const flags = Object.entries({ stack, env, plan, pr, branch, sha }).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
+  const { invocation } = parseCommandLine([command, ...flags], version) as { invocation: Invocation };
+  const project = resolveProjectFolder(folder, invocation);
+  const root = repositoryRoot(folder);
+  const path = pathInRepository(root, project.cwd, project.invocation.plan);
+  return { inputs, root, invocation: { ...invocation, plan: path, wait: inputs.wait, waitTimeout: inputs['wait-timeout'] } };
+}
+
+function readInputs(environment: Context['environment']): Inputs {
+  const given = Object.keys(inputSchema.shape).map((name) => [name, environment[`INPUT_${name.toUpperCase()}`]?.trim() || undefined]);
+  const { data, error } = inputSchema.safeParse(Object.fromEntries(given));
+  if (data) return data;
+  const [issue] = error.issues;
+  throw inputError(issue?.path[0] as keyof Inputs, String(issue?.message));
+}

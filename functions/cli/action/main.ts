@@ -1,0 +1,78 @@
+import { appendFileSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import manifest from '../../../package.json' with { type: 'json' };
+import { codes } from '../../../shared/errors/codes.ts';
+import { type Problem, problemOf } from '../../../shared/errors/error.ts';
+import { createRedactor } from '../../../shared/redact/redactor.ts';
+import { isForkEvent } from '../checkout/ci-variables.ts';
+import { execute } from '../execute.ts';
+import type { Context } from '../model/context.ts';
+import { Interrupted } from '../model/interrupted.ts';
+import type { CommandResult } from '../model/result.ts';
+import { type Console, createConsole } from '../output/console.ts';
+import { errorText } from '../output/problem-text.ts';
+import { onInterrupt } from '../signals.ts';
+import { readStep, type Step } from './inputs.ts';
+import { buildStepReport, type StepOutcome, type StepReport } from './step-report.ts';
+import { formatAnnotation, setOutputs, withCommandsStopped } from './workflow-commands.ts';
+
+/** Runs the action's step, reports it to the runner and returns the exit code. */
+export async function main(): Promise<number> {
+  const redactor = createRedactor();
+  redactor.registerEnvironment(process.env);
+  const console = createConsole({ stdout: process.stdout, stderr: process.stdout, redactor, colour: false });
+  const context: Context = {
+    cwd: process.cwd(),
+    environment: process.env,
+    reporter: console,
+    redactor,
+    signal: onInterrupt({ note: () => undefined }),
+    log: () => undefined,
+    version: manifest.version,
+  };
+  const outcome = await withCommandsStopped(async () => {
+    const finished = await runStep(context, console);
+    console.result(finished.result.text(console.screen));
+    console.end();
+    return finished;
+  });
+  const report = buildStepReport(outcome, redactor);
+  publish(report);
+  return report.exit;
+}
+
+async function runStep(workspace: Context, console: Console): Promise<StepOutcome> {
+  let step: Step | undefined;
+  try {
+    step = readStep(workspace);
+    const context = { ...workspace, cwd: step.root };
+    const isValidation = step.inputs.command === 'validate';
+    // A fork's job gets no OIDC token, and the installation would refuse its run.
+    if (isValidation || isForkEvent(context.environment)) return { step, skipped: !isValidation, result: await execute('validate', step.invocation, context) };
+    const { runInInstallation } = await import('./run-in-installation.ts');
+    return { step, result: await runInInstallation(step, context, ({ text }) => console.result(text(console.screen))) };
+  } catch (error) {
+    return { step, result: failureResult(error) };
+  }
+}
+
+function failureResult(error: unknown): CommandResult {
+  const problem = error instanceof Interrupted ? cancellationProblem(error) : problemOf(error);
+  return { exit: codes[problem.code].exit || 1, problem, document: {}, text: (screen) => errorText(problem, screen) };
+}
+
+const cancellationProblem = ({ run }: Interrupted): Problem => ({
+  code: 'INTERRUPTED',
+  message: 'The job was cancelled. A run that has started continues in the installation.',
+  hint: run === undefined ? 'Find it with `lockkeeper runs`.' : `To stop it, run \`lockkeeper cancel ${run.slice(0, 12)}\`.`,
+});
+
+function publish({ annotations, outputs, summary, json }: StepReport): void {
+  const { GITHUB_OUTPUT, GITHUB_STEP_SUMMARY, RUNNER_TEMP = tmpdir() } = process.env;
+  process.stdout.write(annotations.map(formatAnnotation).join(''));
+  const resultFile = join(mkdtempSync(join(RUNNER_TEMP, 'lockkeeper-')), 'result.json');
+  writeFileSync(resultFile, json);
+  setOutputs(GITHUB_OUTPUT, { ...outputs, 'result-file': resultFile });
+  if (GITHUB_STEP_SUMMARY) appendFileSync(GITHUB_STEP_SUMMARY, summary);
+}

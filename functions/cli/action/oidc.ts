@@ -1,0 +1,70 @@
+import { AssumeRoleWithWebIdentityCommand, STSClient } from '@aws-sdk/client-sts';
+import { z } from 'zod';
+import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
+import type { Clock } from '../../../shared/ports/clock.ts';
+import { isTransient } from '../backends/remote/api.ts';
+import { awsClientSettings } from '../backends/remote/outputs.ts';
+import type { Context } from '../model/context.ts';
+
+type OidcContext = Pick<Context, 'environment' | 'redactor'>;
+
+const attempts = 4;
+const tokenResponse = z.object({ value: z.string().min(1) });
+
+/** Requests the job's OIDC token from GitHub, and registers it as a secret. @throws LockkeeperError AWS_ACCESS */
+export async function fetchIdToken({ environment, redactor }: OidcContext, clock: Pick<Clock, 'sleep'>): Promise<string> {
+  const { ACTIONS_ID_TOKEN_REQUEST_URL: address, ACTIONS_ID_TOKEN_REQUEST_TOKEN: bearer } = environment;
+  if (!address || !bearer) throw accessError('This job cannot request an OIDC token.', 'Add `id-token: write` to the job’s `permissions`.');
+  const url = new URL(address);
+  url.searchParams.set('audience', 'sts.amazonaws.com');
+  const headers = { authorization: `Bearer ${bearer}`, accept: 'application/json' };
+  for (let attempt = 1; ; attempt += 1) {
+    const response = await fetch(url, { headers, signal: AbortSignal.timeout(15_000) }).catch(() => undefined);
+    const { data } = tokenResponse.safeParse(await response?.json().catch(() => undefined));
+    if (response?.ok && data) {
+      redactor.register(data.value);
+      return data.value;
+    }
+    const refused = response && !response.ok && !isTransient(response.status);
+    if (refused || attempt === attempts)
+      throw accessError(`GitHub issued no OIDC token: ${response ? `HTTP ${response.status}` : 'no response'}.`, 'Run the job again.');
+    await clock.sleep(250 * 2 ** attempt);
+  }
+}
+
+export interface RoleRequest {
+  readonly role: string;
+  readonly seconds: number;
+  readonly token: string;
+}
+
+/** Exchanges the token for AWS credentials, registers them as secrets and returns them as variables. @throws LockkeeperError AWS_ACCESS */
+export async function assumeRole({ role, seconds, token }: RoleRequest, { environment, redactor }: OidcContext): Promise<Context['environment']> {
+  const client = new STSClient({ ...awsClientSettings(environment), maxAttempts: attempts });
+  // Links CloudTrail's records to the workflow run.
+  const session = `github-actions-${environment['GITHUB_RUN_ID']}`;
+  try {
+    const request = { RoleArn: role, RoleSessionName: session, DurationSeconds: seconds, WebIdentityToken: token };
+    const { Credentials: issued } = await client.send(new AssumeRoleWithWebIdentityCommand(request));
+    if (!issued) throw new Error('AWS STS returned no credentials');
+    const variables = { AWS_ACCESS_KEY_ID: issued.AccessKeyId, AWS_SECRET_ACCESS_KEY: issued.SecretAccessKey, AWS_SESSION_TOKEN: issued.SessionToken };
+    redactor.registerEnvironment(variables);
+    return variables;
+  } catch (error) {
+    const hint = `Check that the role trusts the subject \`${subjectOf(token)}\` and allows sessions of ${seconds} seconds.`;
+    throw accessError(`Cannot assume ${role}: ${problemOf(error).message}`, hint);
+  } finally {
+    client.destroy();
+  }
+}
+
+/** AWS does not say which subject it refused, and the format differs between repositories. */
+function subjectOf(token: string): string {
+  try {
+    return String(JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()).sub);
+  } catch {
+    return 'unknown';
+  }
+}
+
+const accessError = (message: string, hint: string): LockkeeperError => new LockkeeperError({ code: 'AWS_ACCESS', message, hint });
