@@ -1,4 +1,4 @@
-import { Command, CommanderError } from 'commander';
+import { Argument, Command, CommanderError } from 'commander';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { didYouMean } from '../../shared/errors/nearest.ts';
 import { parsePullRequest } from './checkout/ref-forms.ts';
@@ -53,7 +53,7 @@ Examples:
 The pull request, branch and commit come from the flags, then LOCKKEEPER_CTX_*,
 then CI variables, then git.`;
 
-function buildProgram(version: string, onParsed: (invocation: Invocation) => void): Command {
+export function buildProgram(version: string, onParsed?: (invocation: Invocation) => void): Command {
   const program = new Command('lockkeeper')
     .description('Plan, approve and apply the changes in release.plan.yaml.')
     .version(version, '--version', 'print the version')
@@ -82,9 +82,12 @@ function buildProgram(version: string, onParsed: (invocation: Invocation) => voi
       .description(`${spec.summary}. ${spec.details ?? ''}`.trimEnd())
       .allowExcessArguments(false)
       .addHelpText('after', `\nExamples:\n${examples.join('\n')}`);
-    for (const { usage: usageError, help } of spec.arguments ?? []) command.argument(usageError, help);
+    for (const { usage, help, choices } of spec.arguments ?? []) {
+      const argument = new Argument(usage, help);
+      command.addArgument(choices ? argument.choices(choices) : argument);
+    }
     for (const option of spec.options ?? []) command.addOption(option);
-    command.action(() => onParsed(buildInvocation(name, spec, command)));
+    command.action(() => onParsed?.(buildInvocation(name, spec, command)));
   }
   return program;
 }

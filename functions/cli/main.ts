@@ -3,7 +3,7 @@ import { codes } from '../../shared/errors/codes.ts';
 import { type Problem, problemOf } from '../../shared/errors/error.ts';
 import { createRedactor } from '../../shared/redact/redactor.ts';
 import { resolveProjectFolder, resolveStartFolder } from './checkout/project-folder.ts';
-import { findCommandName, parseCommandLine } from './command-line.ts';
+import { buildProgram, findCommandName, parseCommandLine } from './command-line.ts';
 import type { CommandName } from './command-table.ts';
 import type { Context } from './model/context.ts';
 import { Interrupted, interruptedExit, interruptedProblem } from './model/interrupted.ts';
@@ -62,6 +62,11 @@ function addFlags(text: string, argv: readonly string[]): string {
 }
 
 async function run(argv: readonly string[], console: Console, context: Context): Promise<number> {
+  if (argv[0] === '__complete') {
+    const { completeWords } = await import('./completion/candidates.ts');
+    process.stdout.write(completeWords(buildProgram(context.version), argv.slice(1)));
+    return 0;
+  }
   const parsed = parseCommandLine(argv, packageVersion());
   if ('text' in parsed) {
     console.result(parsed.text);
@@ -74,7 +79,8 @@ async function run(argv: readonly string[], console: Console, context: Context):
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   outlivesReader = name === 'mcp';
   const result = await execute(name, invocation, { ...context, cwd });
-  printResult(console, invocation, result);
+  if (result.verbatim && !invocation.json) process.stdout.write(result.text(console.screen));
+  else printResult(console, invocation, result);
   await result.stopped;
   return result.exit;
 }

@@ -55,7 +55,7 @@ function resolveFiles(named: Pick<Invocation, FileField>, startFolder: string): 
 }
 
 /** Outside a repository, returns only `folder`. */
-function foldersUpToRoot(folder: string): string[] {
+export function foldersUpToRoot(folder: string): string[] {
   const folders = [folder];
   for (let at = folder; !existsSync(join(at, '.git')); ) {
     const above = dirname(at);

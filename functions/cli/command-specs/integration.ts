@@ -12,4 +12,22 @@ export const integrationCommands = {
     access: 'read',
     load: async () => (await import('../commands/mcp.ts')).mcpCommand,
   },
+  completion: {
+    group,
+    summary: 'Print the tab completion script for a shell',
+    arguments: [{ field: 'shell', usage: '<shell>', help: 'your shell', choices: ['bash', 'zsh', 'fish'] }],
+    examples: ['bash', 'zsh', 'fish'],
+    details: 'In bash or zsh, add `eval "$(lockkeeper completion <shell>)"` to your startup file. In fish, pipe the script to `source`.',
+    access: 'read',
+    load: async () => (await import('../commands/completion.ts')).completionCommand,
+  },
+  schema: {
+    group,
+    summary: 'Print a JSON Schema for editors',
+    details: 'After an upgrade, use it to update the release.plan.schema.json that init wrote.',
+    arguments: [{ field: 'schemaOf', usage: '[format]', help: 'the plan file by default, or lockkeeper.yaml', choices: ['plan', 'policy'] }],
+    examples: ['', 'policy'],
+    access: 'read',
+    load: async () => (await import('../commands/schema.ts')).schemaCommand,
+  },
 } satisfies Record<string, CommandSpec>;

@@ -23,4 +23,5 @@ export interface Positional {
   readonly field: keyof Invocation;
   readonly usage: string;
   readonly help: string;
+  readonly choices?: readonly string[];
 }

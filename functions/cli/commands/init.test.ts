@@ -9,6 +9,7 @@ import { parseCommandLine } from '../command-line.ts';
 import type { Invocation } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
 import { initialize } from './init.ts';
+import { schemaCommand } from './schema.ts';
 import { validate } from './validate.ts';
 
 let cwd: string;
@@ -299,5 +300,32 @@ describe('init with a plan file', () => {
   it('rejects an invalid plan file before planning', async () => {
     write('release.plan.yaml', plan.replace('op: env', 'op: envy'));
     await expect(initialize(parse(), { cwd }, unexpectedPlan)).rejects.toBeInstanceOf(LockkeeperError);
+  });
+});
+
+describe('the link to the JSON Schema', () => {
+  const name = 'release.plan.schema.json';
+  const packaged = `node_modules/lockkeeper/docs/${name}`;
+  const linkOf = (path?: string): string | undefined => /^# yaml-language-server: \$schema=(.*)/.exec(read(path))?.[1];
+  const published = (file: string): string => readFileSync(new URL(`../../../docs/${file}`, import.meta.url), 'utf8');
+
+  it('points to a new copy if the project does not depend on Lockkeeper', async () => {
+    write(packaged, '{}');
+    expect(render(await start())).toContain(`Created ${name}`);
+    expect([linkOf(), read(name)]).toEqual([`./${name}`, published(name)]);
+  });
+
+  it.each([packaged, name])('reuses %s in the repository root', async (schema) => {
+    write('.git/HEAD', '');
+    write(schema, '{}');
+    write('apps/web/package.json', '{ "devDependencies": { "lockkeeper": "*" } }');
+    await start('--plan', 'apps/web/web.yaml');
+    expect([linkOf('apps/web/web.yaml'), read(schema)]).toEqual([`../../${schema}`, '{}']);
+    expect(readdirSync(join(cwd, 'apps/web'))).not.toContain(name);
+  });
+
+  it('can be updated with the schema command', () => {
+    expect(render(schemaCommand(parse()))).toBe(published(name));
+    expect(render(schemaCommand({ ...parse(), schemaOf: 'policy' }))).toBe(published('lockkeeper.schema.json'));
   });
 });

@@ -16,6 +16,7 @@ import { type Detected, detect } from '../init/detect.ts';
 import { addIgnore, missingIgnore } from '../init/git-ignore.ts';
 import { appendLines } from '../init/insert.ts';
 import { flowText } from '../init/line-text.ts';
+import { linkSchema } from '../init/schema-link.ts';
 import { type StackLines, stackLines, stacksWithoutLines } from '../init/stack-lines.ts';
 import { type Starter, starterPlan } from '../init/starter.ts';
 import type { Context } from '../model/context.ts';
@@ -59,10 +60,14 @@ function createPlanFile(input: InitInput, cwd: string): CommandResult {
     });
   const detected = detect(cwd);
   const stacks = stackLines(cwd, detected.found.length > 0);
-  const starter = starterPlan(detected, stacks.rows);
+  const schema = linkSchema(cwd, input.plan);
+  const generated = starterPlan(detected, stacks.rows);
+  const starter = { ...generated, text: `${schema.modeline}\n${generated.text}` };
   const [problem] = readPlan(starter.text, input.plan, registry).problems;
   if (problem) throw new LockkeeperError(problem);
   if (!input.dryRun) writeNew(resolve(cwd, input.plan), starter.text, input.plan);
+  if (!input.dryRun && schema.copy) writeNew(resolve(cwd, schema.path), schema.copy, schema.path);
+  const schemaNote = schema.copy ? `${input.dryRun ? 'Would create' : 'Created'} ${schema.path} for editors. Commit it with the plan file.\n` : '';
   const { found, unsupported } = detected;
   const { todo, assumed, text } = starter;
   return {
@@ -70,12 +75,13 @@ function createPlanFile(input: InitInput, cwd: string): CommandResult {
     document: {
       created: !input.dryRun,
       path: input.plan,
+      schema: schema.path,
       detected: { found, unsupported, todo, assumed, ...(stacks.lines.length === 0 ? {} : { stacks: stacks.lines }) },
       added: [],
       warnings: stacks.warnings,
       ...(input.dryRun ? { dryRun: true, text } : {}),
     },
-    text: (screen) => createdText(input, detected, starter, stacks, screen),
+    text: (screen) => createdText(input, detected, starter, stacks, screen) + schemaNote,
   };
 }
 

@@ -60,6 +60,8 @@ export interface Invocation extends SetupFlags {
   readonly port?: number;
   /** Replaces the working directory, which some MCP clients cannot set. */
   readonly folder?: string;
+  readonly shell?: 'bash' | 'zsh' | 'fish';
+  readonly schemaOf?: 'plan' | 'policy';
   readonly engine?: Engine;
   readonly show?: readonly string[];
   readonly stream?: boolean;

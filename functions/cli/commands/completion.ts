@@ -1,0 +1,8 @@
+import { completionScripts } from '../completion/scripts.ts';
+import type { Input } from '../model/input.ts';
+import type { CommandResult } from '../model/result.ts';
+
+export function completionCommand({ shell }: Input<'shell'>): CommandResult {
+  const script = completionScripts[shell];
+  return { exit: 0, document: { shell, script }, text: () => script, verbatim: true };
+}
