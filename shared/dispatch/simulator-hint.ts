@@ -16,7 +16,7 @@ const mismatches: ReadonlySet<Code> = new Set([
 
 const hint =
   'This may be a limit of the simulator: apart from the built-in recipes, `--sim` has only a generic REST API and no GraphQL (see docs/guides/http.md). ' +
-  'Run `lockkeeper plan` without `--sim` to check the line against the real API.';
+  'Plan without `--sim` to check the line against the real API.';
 
 /** For simulated runs: says that a line which calls an API of the user's choice may be valid although it failed. */
 export function withSimulatorHint({ adapter }: LineSpec, result: LineResult): LineResult {
