@@ -112,7 +112,7 @@ export function environmentWarnings(root: Root, positionOf: PositionOf): readonl
     const name = String(path.at(-1));
     const meant = !defaultEnvironments.includes(name) && nearest(name, defaultEnvironments) !== undefined;
     if (name === alwaysProtected || meant || !isPlainMap(value) || value['protected'] === true) continue;
-    const unusedKey = approvalKeys.find((key) => value[key] !== undefined);
+    const unusedKey = approvalKeys.find((key) => value[key] !== undefined && !(key === 'approvers' && onlyMapsPrincipals(value)));
     if (unusedKey === undefined) continue;
     const message = `${quoted(unusedKey)} has no effect because ${quoted(name)} is not protected: add \`protected: true\``;
     warnings.push({ code: 'POLICY_DOUBTFUL', message, at: positionOf([...path, unusedKey], 'key') });
@@ -128,4 +128,9 @@ export function unknownAdapterWarnings(root: Root, positionOf: PositionOf, adapt
     const message = `there is no adapter ${quoted(name)}${didYouMean(name, adapters)}: use ${listed(adapters, 'or')}`;
     return [{ code: 'POLICY_DOUBTFUL', message, at: positionOf(path, 'key') }];
   });
+}
+
+/** Approvers also identify AWS callers, such as a CI role. An explicit `protected: false` shows that protection was not just forgotten. */
+function onlyMapsPrincipals({ protected: isProtected, approvers }: Readonly<Record<string, unknown>>): boolean {
+  return isProtected === false && Array.isArray(approvers) && approvers.every((approver) => isPlainMap(approver) && approver['aws'] !== undefined);
 }
