@@ -50,6 +50,22 @@ describe('neon.branch', () => {
     expect(outputs['connection_string']).toContain(made?.roles[0]?.password);
   });
 
+  it.each([
+    ['has them', {}, []],
+    ['omits them', { endpoints: undefined, databases: [] }, ['databases', 'endpoints']],
+    ['has an unreadable one', { endpoints: [{ id: 7 }] }, ['endpoints']],
+  ])('requests only the missing lists if the create response %s', async (_how, replaced, requested) => {
+    const { http } = call;
+    const edited = (body: unknown) => ({ ...(body as object), ...replaced });
+    call = {
+      ...call,
+      http: { send: (request) => http.send(request.method === 'POST' ? { ...request, answer: z.preprocess(edited, request.answer) } : request) },
+    };
+    const { outputs } = await make();
+    expect(new Set(world.sim.requests().flatMap(({ path }) => /(endpoints|databases)$/.exec(path)?.[1] ?? []))).toEqual(new Set(requested));
+    expect(outputs).toEqual((await inspect()).reading.outputs);
+  });
+
   it('takes the time of creation from Neon, by which an interrupted create is recognised', async () => {
     const [made] = (await make()).resources;
     expect(made?.createdAt).toBe(branches().find((found) => found.name === usual)?.createdAt);

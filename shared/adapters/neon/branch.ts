@@ -15,7 +15,7 @@ import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
 import { checkPassword, reservedBranchWarning, secureBranch } from './password.ts';
 import { baseUrl, credential, type NeonCall, projectOf, provider } from './provider.ts';
 import { createBranch, deleteBranch, findBranch, listBranches } from './requests.ts';
-import type { BranchRecord } from './responses.ts';
+import type { BranchDetails, BranchRecord } from './responses.ts';
 import { fetchLineage, findBranchByName, searchBranches, searchDefaultBranch } from './search.ts';
 
 /** The existing branch, or the parent for a new one. Both are absent while the parent's name is pending. */
@@ -90,7 +90,7 @@ async function read(params: Parameters<Op['read']>[0], call: OpCall): Promise<Re
   if (parent === undefined) return { resources: [], outputs: {}, live: {} };
   const selection = selectionOf(params);
   // A new branch copies its parent's databases and roles, so checking the parent catches typos early.
-  if (selection?.database || selection?.role) await resolveSelection(call, parent, selection);
+  if (selection?.database || selection?.role) await resolveSelection(call, { branch: parent }, selection);
   return {
     resources: [],
     outputs: {},
@@ -113,13 +113,13 @@ async function readExisting(
   const bare = { resources: [resourceOf(found)], outputs: { branch_id: found.id }, live: { branch: found } };
   const selection = selectionOf(params);
   if (selection === undefined) return bare;
-  const { outputs, login } = await connectionOf(call, found, selection);
-  if (login === undefined) return { ...bare, outputs };
   const reserved = reservedAs(found);
+  const ancestors = reserved ? [] : await fetchLineage(call, branches, found.parent_id);
+  const { outputs, login } = await connectionOf(call, { branch: found }, ancestors, selection);
+  if (login === undefined) return { ...bare, outputs };
   const isPreview = call.context.scope !== mainScope || call.context.environment === 'preview';
   if (reserved) return { ...bare, outputs, ...(isPreview ? { warnings: [reservedBranchWarning(found, reserved)] } : {}) };
-  const ancestors = await fetchLineage(call, branches, found.parent_id);
-  const finding = await checkPassword(call, found, ancestors, login);
+  const finding = await checkPassword(call, found, login);
   if (finding === 'reset') return { ...bare, live: { branch: found, ancestors, needsReset: true } };
   return { ...bare, outputs, ...(finding ? { warnings: [finding] } : {}) };
 }
@@ -148,14 +148,15 @@ async function apply(
   call: NeonCall,
 ): Promise<Applied> {
   if (changes.every((change) => change.kind === 'unchanged')) return { done: true, resources, created: [], outputs };
-  const target = live.branch ?? live.unfinished ?? (await create(keyText(params, 'name'), live.parent, call));
+  const existing = live.branch ?? live.unfinished;
+  const target = existing ? { branch: existing } : await create(keyText(params, 'name'), live.parent, call);
   const secured = await secureBranch(call, target, live.ancestors ?? [], selectionOf(params) ?? {});
   if (!('outputs' in secured)) return secured;
-  const resource = resourceOf(target);
+  const resource = resourceOf(target.branch);
   return { done: true, resources: [resource], created: live.branch ? [] : [resource.key], outputs: secured.outputs };
 }
 
-function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchRecord> {
+function create(name: string, parent: BranchRecord | undefined, call: NeonCall): Promise<BranchDetails> {
   if (parent === undefined) throw new LockkeeperError({ code: 'INTERNAL', message: `Cannot create branch \`${name}\`: its parent is not known yet.` });
   return refusedAsExisting(createBranch(call, name, parent.id));
 }

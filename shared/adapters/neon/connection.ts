@@ -1,11 +1,12 @@
 import { unescape as percentDecoded } from 'node:querystring';
 import { LockkeeperError } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
 import type { Outputs } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { invalid, known, oneValue } from '../params/param.ts';
 import type { NeonCall } from './provider.ts';
-import { connectionUriOf, listDatabases, listEndpoints, listRoles } from './requests.ts';
-import type { BranchRecord } from './responses.ts';
+import { connectionUriOf, listDatabases, listEndpoints, listRoles, revealPassword } from './requests.ts';
+import type { BranchDetails, BranchRecord } from './responses.ts';
 
 /** The database that Neon creates with a project. */
 const defaultDatabase = 'neondb';
@@ -18,7 +19,8 @@ export interface Selection {
 
 export interface Login {
   readonly role: string;
-  readonly password: string;
+  /** The most distant ancestor with the same password for this role. @throws the error of a failed password request. */
+  sharedWith(): BranchRecord | undefined;
 }
 
 /** Returns undefined while either value is waiting for another line's output. */
@@ -34,8 +36,12 @@ export function selectionOf(params: ResolvedParams): Selection | undefined {
  *
  * @throws LockkeeperError PARAM_INVALID if the branch lacks the database or role.
  */
-export async function resolveSelection(call: NeonCall, branch: BranchRecord, wanted: Selection): Promise<{ database: string; role: string } | undefined> {
-  const databases = await listDatabases(call, branch.id);
+export async function resolveSelection(
+  call: NeonCall,
+  { branch, databases: listed }: BranchDetails,
+  wanted: Selection,
+): Promise<{ database: string; role: string } | undefined> {
+  const databases = listed ?? (await listDatabases(call, branch.id));
   if (wanted.database !== undefined) requireAmong(databases, 'database', wanted.database, branch);
   if (wanted.role !== undefined) requireAmong(await listRoles(call, branch.id), 'role', wanted.role, branch);
   const database = databases.find(({ name }) => name === (wanted.database ?? defaultDatabase)) ?? databases[0];
@@ -49,21 +55,37 @@ function requireAmong(found: readonly { readonly name: string }[], kind: string,
 }
 
 /** Returns the branch's outputs and login. Outputs are partial if the branch has no endpoint or database. */
-export async function connectionOf(call: NeonCall, branch: BranchRecord, wanted: Selection): Promise<{ outputs: Outputs; login?: Login }> {
-  const endpoints = await listEndpoints(call, branch.id);
+export async function connectionOf(
+  call: NeonCall,
+  details: BranchDetails,
+  ancestors: readonly BranchRecord[],
+  wanted: Selection,
+): Promise<{ outputs: Outputs; login?: Login }> {
+  const { branch } = details;
+  const [endpoints, databases] = await together([details.endpoints ?? listEndpoints(call, branch.id), details.databases ?? listDatabases(call, branch.id)]);
   const endpoint = endpoints.find(({ type }) => type === 'read_write') ?? endpoints[0];
   if (endpoint === undefined) return { outputs: { branch_id: branch.id } };
   const hosts = { branch_id: branch.id, host: endpoint.host, pooled_host: withSuffix(endpoint.host, '-pooler') };
-  const selected = await resolveSelection(call, branch, wanted);
+  const selected = await resolveSelection(call, { branch, databases }, wanted);
   if (selected === undefined) return { outputs: hosts };
-  const uri = await connectionUriOf(call, branch.id, endpoint.id, selected.database, selected.role);
+  // The URI in a create response is not used: if it had another form, the output would change on the next run.
+  const [uri, inherited] = await together([
+    connectionUriOf(call, branch.id, endpoint.id, selected.database, selected.role),
+    Promise.allSettled(ancestors.map(({ id }) => revealPassword(call, id, selected.role))),
+  ]);
   const url = URL.parse(uri);
   if (url === null) throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `neon: the connection string of branch \`${branch.name}\` is not a URI.` });
+  const sharedWith: Login['sharedWith'] = () => ancestors[inherited.findLastIndex((result) => unwrap(result) === percentDecoded(url.password))];
   const variant = (suffix: string): string => uri.replace(`@${url.hostname}`, `@${withSuffix(url.hostname, suffix)}`);
   return {
     outputs: { ...hosts, ...selected, connection_string: uri, pooled_connection_string: variant('-pooler'), direct_connection_string: variant('') },
-    ...(url.password === '' ? {} : { login: { role: selected.role, password: percentDecoded(url.password) } }),
+    ...(url.password === '' ? {} : { login: { role: selected.role, sharedWith } }),
   };
+}
+
+function unwrap<T>(result: PromiseSettledResult<T>): T {
+  if (result.status === 'rejected') throw result.reason;
+  return result.value;
 }
 
 const withSuffix = (host: string, suffix: string): string => host.replace(/(-pooler)?\./, `${suffix}.`);

@@ -1,11 +1,11 @@
-/** A Neon branch inherits its parent's passwords. An ancestor's password is only compared here, never stored or returned. */
+/** A Neon branch inherits its parent's passwords. An ancestor's password is only compared, never stored or returned. */
 
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Applied, Outputs } from '../../model/op/resource.ts';
 import { connectionOf, type Login, type Selection } from './connection.ts';
 import type { NeonCall } from './provider.ts';
-import { isMarkedForReset, listOperations, resetPassword, revealPassword } from './requests.ts';
-import type { BranchRecord } from './responses.ts';
+import { isMarkedForReset, listOperations, resetPassword } from './requests.ts';
+import type { BranchDetails, BranchRecord } from './responses.ts';
 
 type Waiting = Extract<Applied, { done: false }>;
 
@@ -17,15 +17,17 @@ const waiting = (why: string): Waiting => ({ done: false, seconds: 2, why });
  */
 export async function secureBranch(
   call: NeonCall,
-  branch: BranchRecord,
+  details: BranchDetails,
   ancestors: readonly BranchRecord[],
   wanted: Selection,
 ): Promise<Waiting | { outputs: Outputs }> {
+  const { branch, operations } = details;
   for (let resets = 0; ; resets++) {
-    const running = await unfinishedOperation(call, branch);
+    const ready = resets === 0 && operations?.every(({ status }) => status === 'finished');
+    const running = ready ? undefined : await unfinishedOperation(call, branch);
     if (running) return running;
-    const { outputs, login } = await connectionOf(call, branch, wanted);
-    if (!login || !(await sharedWith(call, ancestors, login))) return { outputs };
+    const { outputs, login } = await connectionOf(call, details, ancestors, wanted);
+    if (!login?.sharedWith()) return { outputs };
     if (resets > 0) return waiting(`Neon branch ${branch.name} still has its inherited password`);
     try {
       await resetPassword(call, branch.id, login.role);
@@ -47,26 +49,15 @@ async function unfinishedOperation(call: NeonCall, branch: BranchRecord): Promis
   return found && waiting(`Operation ${found.action} of Neon branch ${branch.name} has the status ${found.status}`);
 }
 
-/** The most distant ancestor that accepts this login. */
-async function sharedWith(call: NeonCall, ancestors: readonly BranchRecord[], { role, password }: Login): Promise<BranchRecord | undefined> {
-  for (const ancestor of ancestors.toReversed()) if ((await revealPassword(call, ancestor.id, role)) === password) return ancestor;
-  return undefined;
-}
-
 /**
  * Checks an existing branch for an inherited password. Returns `reset` if Lockkeeper marked the branch for a reset on creation. Otherwise only
  * warns, since the password may be in use.
  */
-export async function checkPassword(
-  call: NeonCall,
-  branch: BranchRecord,
-  ancestors: readonly BranchRecord[],
-  login: Login,
-): Promise<'reset' | Problem | undefined> {
+export async function checkPassword(call: NeonCall, branch: BranchRecord, login: Login): Promise<'reset' | Problem | undefined> {
   const subject = `Role ${login.role} of Neon branch ${branch.name}`;
   let ancestor: BranchRecord | undefined;
   try {
-    ancestor = await sharedWith(call, ancestors, login);
+    ancestor = login.sharedWith();
   } catch (error) {
     const refused = error instanceof LockkeeperError && (error.code === 'PROVIDER_AUTH' || error.code === 'PROVIDER_INVALID');
     if (!refused || (await isMarkedForReset(call, branch))) throw error;

@@ -6,7 +6,9 @@ import { sha256 } from '../params/digest.ts';
 import { type NeonCall, projectOf } from './provider.ts';
 import {
   annotatedBranch,
+  type BranchDetails,
   type BranchRecord,
+  branchDetails,
   branchPage,
   connectionUri,
   type DatabaseRecord,
@@ -57,9 +59,9 @@ export async function isMarkedForReset(call: NeonCall, { id, name }: BranchRecor
 }
 
 /** Creates a branch with a read-write endpoint. Not safe to resend, because Neon has no idempotency keys. */
-export async function createBranch(call: NeonCall, name: string, parentId: string): Promise<BranchRecord> {
+export function createBranch(call: NeonCall, name: string, parentId: string): Promise<BranchDetails> {
   const body = { branch: { name, parent_id: parentId }, endpoints: [{ type: 'read_write' }], annotation_value: { [resetMark]: sha256(name) } };
-  return (await call.http.send({ method: 'POST', path: path`/projects/${projectOf(call)}/branches`, body, answer: oneBranch })).branch;
+  return call.http.send({ method: 'POST', path: path`/projects/${projectOf(call)}/branches`, body, answer: branchDetails });
 }
 
 /** Succeeds if the branch is already deleted. */

@@ -32,3 +32,11 @@ export const annotatedBranch = oneBranch.extend({ annotation: z.object({ value: 
 export const roleList = z.object({ roles: z.array(z.object({ name: z.string() })) });
 export const rolePassword = z.object({ password: z.string() });
 export const operationList = z.object({ operations: z.array(operationRecord) });
+
+/** A list that is missing or unreadable is requested separately, so it cannot fail a create that succeeded. */
+export const branchDetails = oneBranch.extend({
+  endpoints: z.array(endpointRecord).min(1).optional().catch(undefined),
+  databases: z.array(databaseRecord).min(1).optional().catch(undefined),
+  operations: z.array(operationRecord).optional().catch(undefined),
+});
+export type BranchDetails = z.infer<typeof branchDetails>;
