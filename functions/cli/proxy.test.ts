@@ -3,6 +3,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { GetCallerIdentityCommand } from '@aws-sdk/client-sts';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { readBody } from '../../shared/adapters/http/exchange.ts';
 import { publicFetch, type Resolve } from '../../shared/adapters/http/public-fetch.ts';
 import { sts } from '../../shared/platform/aws/aws-clients.ts';
 import { type ProxySettings, proxyFor, proxySettings } from '../../shared/policy/proxy-settings.ts';
@@ -50,7 +51,7 @@ it('sends AWS requests through the proxy', async () => {
 it('gives the proxy the checked address of a host that a plan names, and the server its name', async () => {
   const { port, seen, variables } = await fakeProxy();
   const send = publicFetch(toLoopback, allowed, proxySettings(variables));
-  expect(await (await send(`http://api.example.com:${port}/a`)).text()).toBe('proxied');
+  expect(await readBody(await send(`http://api.example.com:${port}/a`))).toBe('proxied');
   await expect(send(`https://api.example.com:${port}/a`)).rejects.toThrow('fetch failed');
   const [connect, request, , tlsHello] = seen;
   expect(connect).toBe(`127.0.0.1:${port} Basic ${btoa('u:p@')}`);

@@ -1,5 +1,6 @@
 /** Wiring that the Lambda functions share with the CLI's local workers. It must not load the AWS SDK. */
 import { opBinder } from '../../shared/adapters/bind.ts';
+import type { Fetch } from '../../shared/adapters/http/exchange.ts';
 import { publicFetch } from '../../shared/adapters/http/public-fetch.ts';
 import type { Environment } from '../../shared/platform/aws/aws-clients.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
@@ -22,11 +23,17 @@ export function timingOf(environment: Environment): Timing {
   };
 }
 
-export function createOpBinder(environment: Environment, { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>): WorkerPorts['bindOp'] {
+/** @param direct sends the adapters' requests unless a proxy is configured, which only the global `fetch` follows. */
+export function createOpBinder(
+  environment: Environment,
+  { redactor, timing }: Pick<WorkerPorts, 'redactor' | 'timing'>,
+  direct?: Fetch,
+): WorkerPorts['bindOp'] {
+  const proxies = proxySettings(environment);
   return opBinder({
     baseUrls: environment,
     ...simulatedApis(environment),
-    ...behindProxy(environment),
+    ...(proxies ? { publicFetch: publicFetch(undefined, undefined, proxies) } : { providerFetch: direct }),
     redact: redactor.mask,
     registerSecret: redactor.register,
     clock: systemClock,
@@ -39,9 +46,4 @@ export function createOpBinder(environment: Environment, { redactor, timing }: P
 function simulatedApis(environment: Environment): { simulatedApis?: string } {
   const address = environment['SIMULATED_APIS_URL'];
   return address !== undefined && environment['SECRETS_SOURCE'] === 'simulated' ? { simulatedApis: address } : {};
-}
-
-function behindProxy(environment: Environment): { publicFetch?: typeof fetch } {
-  const proxies = proxySettings(environment);
-  return proxies ? { publicFetch: publicFetch(undefined, undefined, proxies) } : {};
 }

@@ -6,6 +6,7 @@ import type { Clock } from '../ports/clock.ts';
 import { withAccessToken } from './http/access-token.ts';
 import { providerHttp } from './http/client.ts';
 import { requireCredential } from './http/credential.ts';
+import type { Fetch } from './http/exchange.ts';
 import { publicFetch } from './http/public-fetch.ts';
 
 /** HTTP settings shared by all lines in a process. */
@@ -23,9 +24,12 @@ export interface HttpSettings {
   readonly retries?: number;
   readonly retryBaseMs?: number;
   readonly random?: () => number;
-  readonly fetch?: typeof fetch;
+  /** Replaces both of the following. For tests only, because it skips the address check. */
+  readonly fetch?: Fetch;
+  /** Used for the adapters' own URLs. Default: the global `fetch`. */
+  readonly providerFetch?: Fetch | undefined;
   /** Used for URLs that come from a plan. Connects to public addresses only. */
-  readonly publicFetch?: typeof fetch;
+  readonly publicFetch?: Fetch;
   /** Creates the timeout signal. Tests replace it to trigger timeouts. */
   readonly deadline?: (ms: number) => AbortSignal;
 }
@@ -39,11 +43,12 @@ export function opBinder(settings: HttpSettings): BindOp {
   return (op, binding) => {
     validateProviderBlock(op, binding);
     const [credential] = [...op.credentials, ...(op.credentialsFor?.(binding.provider) ?? [])];
-    const { clock, baseUrls, simulatedApis, registerSecret = () => {}, publicFetch: fetchPublic = sharedPublicFetch, ...http } = settings;
+    const { clock, baseUrls, simulatedApis, registerSecret = () => {}, providerFetch, publicFetch: fetchPublic = sharedPublicFetch, ...http } = settings;
     const credentialOf = (spec: CredentialSpec) => requireCredential(spec, binding.credentials, binding.line);
     const { baseUrl, headers, token } = op.connection?.(binding.provider, credentialOf) ?? defaultConnection(op, { baseUrls, simulatedApis }, credentialOf);
     const clientFor = (url: string, authorize: Connection['headers']): ProviderHttp =>
       providerHttp({
+        fetch: providerFetch,
         ...http,
         adapter: op.adapter,
         ...(op.connection ? userDefinedTarget(url, simulatedApis, settings.fetch ?? fetchPublic) : { baseUrl: url }),
@@ -85,7 +90,7 @@ function defaultConnection(op: Op, where: Pick<HttpSettings, 'baseUrls' | 'simul
 }
 
 /** Restricts a URL from the plan to public addresses, or maps it into the fake cloud. */
-function userDefinedTarget(baseUrl: string, simulated: string | undefined, fetchPublic: typeof fetch): { baseUrl: string; fetch?: typeof fetch } {
+function userDefinedTarget(baseUrl: string, simulated: string | undefined, fetchPublic: Fetch): { baseUrl: string; fetch?: Fetch } {
   if (simulated === undefined) return { baseUrl, fetch: fetchPublic };
   return { baseUrl: simulatedUrl(baseUrl, simulated) };
 }

@@ -6,7 +6,7 @@ import type { Clock } from '../../ports/clock.ts';
 import { classify, isBusy } from './classify.ts';
 import { credentialHint } from './credential.ts';
 import { errorText } from './error-text.ts';
-import { type Attempt, buildUrl, exchange } from './exchange.ts';
+import { type Attempt, buildUrl, exchange, type Fetch } from './exchange.ts';
 import { parseResponse } from './parse-response.ts';
 import { nextStep } from './retry.ts';
 import { encodeBody } from './wire-body.ts';
@@ -33,7 +33,7 @@ export interface ProviderHttpOptions {
   readonly retryBaseMs?: number | undefined;
   /** Jitter source, from 0 to 1. Omit to disable jitter. */
   readonly random?: (() => number) | undefined;
-  readonly fetch?: typeof fetch | undefined;
+  readonly fetch?: Fetch | undefined;
   /** Creates the timeout signal. Tests replace it to trigger timeouts. */
   readonly deadline?: ((ms: number) => AbortSignal) | undefined;
 }

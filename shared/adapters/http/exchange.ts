@@ -2,6 +2,23 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { retryAfterOf } from './retry.ts';
 import type { WireBody } from './wire-body.ts';
 
+/** The part of `fetch` that the client uses. */
+export type Fetch = (url: URL | string, init?: FetchInit) => Promise<FetchResponse>;
+
+export interface FetchInit {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly redirect?: 'manual';
+  readonly signal?: AbortSignal;
+}
+
+export interface FetchResponse {
+  readonly status: number;
+  readonly headers: Pick<Headers, 'get'>;
+  readonly body: AsyncIterable<Uint8Array> | null;
+}
+
 /** Measured after decompression. Far above the largest list page that any adapter requests. */
 export const maxResponseBytes = 8 * 1024 * 1024;
 
@@ -9,18 +26,17 @@ export class ResponseTooLarge extends Error {
   override readonly name = 'AnswerTooLarge';
 }
 
-/** Streams the body into a string, with a size limit to bound memory use. @throws ResponseTooLarge above `limit` bytes, or the network error. */
-export async function readBody(response: Response, limit = maxResponseBytes): Promise<string> {
+/** Reads the body as text, with a size limit to bound memory use. @throws ResponseTooLarge above `limit` bytes, or the network error. */
+export async function readBody(response: FetchResponse, limit = maxResponseBytes): Promise<string> {
   if (response.body === null) return '';
-  const decoder = new TextDecoder();
+  const chunks: Uint8Array[] = [];
   let size = 0;
-  let text = '';
-  for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
+  for await (const chunk of response.body) {
     size += chunk.byteLength;
     if (size > limit) throw new ResponseTooLarge();
-    text += decoder.decode(chunk, { stream: true });
+    chunks.push(chunk);
   }
-  return text + decoder.decode();
+  return new TextDecoder().decode(Buffer.concat(chunks));
 }
 
 /** The outcome of sending a request once. With `embedded`, `status` and `text` describe an error found in a 2xx response. */
@@ -30,7 +46,7 @@ export type Attempt =
       readonly status: number;
       readonly retryAfter: string | null;
       readonly text: string;
-      readonly headers: Headers;
+      readonly headers: FetchResponse['headers'];
       readonly embedded?: true;
     }
   | { readonly kind: 'timed-out' }
@@ -48,7 +64,7 @@ export interface OutgoingRequest {
  * Sends a request once and reads the response before `deadline`. Redirects are not followed, so credentials never reach another host.
  * @throws LockkeeperError if `send` rejects the address.
  */
-export async function exchange(url: URL, request: OutgoingRequest, deadline: AbortSignal, send: typeof fetch): Promise<Attempt> {
+export async function exchange(url: URL, request: OutgoingRequest, deadline: AbortSignal, send: Fetch): Promise<Attempt> {
   try {
     const response = await send(url, {
       method: request.method,

@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { nonPublicKind } from '../../policy/public-address.ts';
+import { readBody } from './exchange.ts';
 import { publicFetch, type Resolve } from './public-fetch.ts';
 
 let server: Server | undefined;
@@ -98,9 +99,9 @@ describe('a connection to a URL from a plan', () => {
     const base = `http://api.example.com:${port}`;
 
     const made = await reach(`${base}/things?a=b`, { method: 'POST', headers: { 'x-org': 'acme' }, body: '{"x":"é"}', redirect: 'manual' });
-    expect([made.status, made.headers.get('retry-after'), await made.text()]).toEqual([201, '7', '{"ü":1}']);
+    expect([made.status, made.headers.get('retry-after'), await readBody(made)]).toEqual([201, '7', '{"ü":1}']);
     const moved = await reach(`${base}/moved`);
-    expect([moved.status, moved.headers.get('location'), await moved.text()]).toEqual([302, 'http://169.254.169.254/', '']);
+    expect([moved.status, moved.headers.get('location'), await readBody(moved)]).toEqual([302, 'http://169.254.169.254/', '']);
     expect((await reach(`${base}/none`)).status).toBe(204);
     expect(seen).toEqual([
       ['POST', '/things?a=b', `api.example.com:${port}`, 'acme', '{"x":"é"}'],
@@ -116,7 +117,7 @@ describe('a connection to a URL from a plan', () => {
     const { port } = server.address() as AddressInfo;
     const stop = new AbortController();
     const answer = await publicFetch(resolver(['127.0.0.1']).resolve, () => undefined)(`http://api.example.com:${port}/`, { signal: stop.signal });
-    const read = answer.text();
+    const read = readBody(answer);
     stop.abort();
     await expect(read).rejects.toThrow();
   });

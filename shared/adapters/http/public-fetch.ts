@@ -1,11 +1,11 @@
 import { type LookupAddress, lookup as systemLookup } from 'node:dns';
-import { Agent as HttpAgent, request as httpRequest, type IncomingMessage, type RequestOptions } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import type { RequestOptions } from 'node:http';
 import type { LookupFunction } from 'node:net';
-import { Readable } from 'node:stream';
 import { LockkeeperError } from '../../errors/error.ts';
 import { type ProxySettings, proxyFor } from '../../policy/proxy-settings.ts';
 import { nonPublicHostKind, nonPublicKind } from '../../policy/public-address.ts';
+import type { Fetch } from './exchange.ts';
+import { directFetch, fetchFailure, nodeRequest } from './node-request.ts';
 import { tunnel } from './tunnel.ts';
 
 /** Resolves a name to all its addresses, as `dns.lookup` does with `all`. */
@@ -21,21 +21,15 @@ const systemResolve: Resolve = (hostname, answer) => systemLookup(hostname, { al
  * @param proxies with a proxy, the host is still resolved and checked here.
  * @throws LockkeeperError POLICY_DENIED
  */
-export function publicFetch(resolve: Resolve = systemResolve, checkAddress = nonPublicKind, proxies?: ProxySettings): typeof fetch {
+export function publicFetch(resolve: Resolve = systemResolve, checkAddress = nonPublicKind, proxies?: ProxySettings): Fetch {
   const lookup = checkedLookup(resolve, checkAddress);
-  const agents = { 'http:': new HttpAgent({ keepAlive: true, lookup }), 'https:': new HttpsAgent({ keepAlive: true, lookup }) };
+  const direct = directFetch(lookup);
   return async (input, init = {}) => {
-    const url = new URL(String(input));
+    const url = new URL(input);
     const kind = nonPublicHostKind(url.hostname);
     if (kind !== undefined) throw denied(url.hostname, kind);
     const proxy = proxies && proxyFor(url, proxies);
-    const route = proxy ? await proxied(proxy, url, lookup, init.signal ?? undefined) : { agent: agents[url.protocol === 'https:' ? 'https:' : 'http:'] };
-    const answer = await sendRequest(url, init, route);
-    const status = answer.statusCode ?? 0;
-    const empty = status === 204 || status === 205 || status === 304;
-    if (empty) answer.resume();
-    const headers = Object.entries(answer.headers).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)] as [string, string]]));
-    return new Response(empty ? null : (Readable.toWeb(answer) as ReadableStream), { status, headers });
+    return proxy ? nodeRequest(url, init, await proxied(proxy, url, lookup, init.signal)) : direct(url, init);
   };
 }
 
@@ -51,18 +45,6 @@ async function proxied(proxy: URL, url: URL, lookup: LookupFunction, signal: Abo
   } catch (error) {
     throw fetchFailure(error);
   }
-}
-
-const fetchFailure = (error: unknown): Error => (error instanceof LockkeeperError ? error : new TypeError('fetch failed', { cause: error }));
-
-function sendRequest(url: URL, init: RequestInit, route: RequestOptions): Promise<IncomingMessage> {
-  const headers = { ...Object.fromEntries(new Headers(init.headers)), 'accept-encoding': 'identity' };
-  const options = { method: init.method ?? 'GET', headers, ...(init.signal ? { signal: init.signal } : {}) };
-  return new Promise((resolve, reject) => {
-    const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, { ...options, ...route }, resolve);
-    request.once('error', (error) => reject(fetchFailure(error)));
-    request.end(typeof init.body === 'string' ? init.body : undefined);
-  });
 }
 
 function checkedLookup(resolve: Resolve, checkAddress: typeof nonPublicKind): LookupFunction {

@@ -54,8 +54,8 @@ export function retryAfterMs(header: string | null, now: number): number | undef
 }
 
 /** `Retry-After`, or for a 429 without one, the date in `X-RateLimit-Reset`. Netlify sends that in epoch seconds, LaunchDarkly in epoch ms. */
-export function retryAfterOf({ status, headers }: Pick<Response, 'status' | 'headers'>): string | null {
+export function retryAfterOf({ status, headers }: { readonly status: number; readonly headers: Pick<Headers, 'get'> }): string | null {
   const reset = headers.get('x-ratelimit-reset') ?? '';
-  if (status !== 429 || headers.has('retry-after') || !/^\d{10}(\d{3})?$/.test(reset)) return headers.get('retry-after');
+  if (status !== 429 || headers.get('retry-after') !== null || !/^\d{10}(\d{3})?$/.test(reset)) return headers.get('retry-after');
   return new Date(Math.ceil(Number(reset.padEnd(13, '0')) / 1_000) * 1_000).toUTCString();
 }

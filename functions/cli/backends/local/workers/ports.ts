@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { openVault } from '../../../../../infra/local/secrets/vault.ts';
+import { directFetch } from '../../../../../shared/adapters/http/node-request.ts';
 import { registry } from '../../../../../shared/adapters/registry.ts';
 import { LockkeeperError } from '../../../../../shared/errors/error.ts';
 import { gitCodeHost } from '../../../../../shared/platform/git/code-host.ts';
@@ -38,6 +39,7 @@ export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }
   const credentials = Object.fromEntries(Object.entries(environment).filter(([name]) => !Object.hasOwn(harmless, name)));
   const tools = localToolRunner(folder, store, context);
   const machine = localStateMachine(store.queues, context.log);
+  const direct = directFetch();
   const codeHost = gitCodeHost(gitFolder);
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
     ...store,
@@ -60,7 +62,7 @@ export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }
       const redactor = createRedactor();
       redactor.registerEnvironment(credentials);
       const job = { ...shared, redactor, log: createLocalLog(context, redactor) };
-      return { ...job, bindOp: createOpBinder(environment, job), secrets: sim ? simulatedSource : localSecretSource(vault, environment, job) };
+      return { ...job, bindOp: createOpBinder(environment, job, direct), secrets: sim ? simulatedSource : localSecretSource(vault, environment, job) };
     },
     async close() {
       await tools.close();

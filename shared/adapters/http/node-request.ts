@@ -1,0 +1,49 @@
+import http, { type Agent, type IncomingMessage, type RequestOptions } from 'node:http';
+import https from 'node:https';
+import type { LookupFunction } from 'node:net';
+import { pipeline } from 'node:stream';
+import { createGunzip, constants as zlib } from 'node:zlib';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Fetch, FetchInit, FetchResponse } from './exchange.ts';
+
+/** Below the five seconds after which many servers close an idle connection, because a POST that meets the close cannot be retried. */
+const idleMs = 4_000;
+
+/** Sends requests with `node:http`, which needs far less CPU time than the global `fetch`. Reuses connections, and uses no proxy. */
+export function directFetch(lookup?: LookupFunction): Fetch {
+  const agents: Record<string, Agent> = {};
+  return (input, init = {}) => {
+    const url = new URL(input);
+    agents[url.protocol] ??= new (clientOf(url).Agent)({ keepAlive: true, timeout: idleMs, lookup });
+    return nodeRequest(url, init, { agent: agents[url.protocol] });
+  };
+}
+
+/** Sends one request over `route`. Does not follow redirects. */
+export function nodeRequest(url: URL, { method, headers = {}, body, signal }: FetchInit, route: RequestOptions): Promise<FetchResponse> {
+  const sent: Record<string, string | number> = {};
+  // As `fetch` does: a token read from a file often ends in a line break.
+  for (const [name, value] of Object.entries(headers)) sent[name] = value.trim();
+  sent['accept-encoding'] = 'gzip';
+  // Node.js would send the body of a DELETE without a length.
+  if (body !== undefined) sent['content-length'] = Buffer.byteLength(body);
+  return new Promise((resolve, reject) => {
+    clientOf(url)
+      .request(url, { method, headers: sent, signal, ...route }, (message) => resolve(toResponse(message)))
+      .on('error', (error) => reject(fetchFailure(error)))
+      .end(body);
+  });
+}
+
+/** Wraps a network error as `fetch` does. */
+export const fetchFailure = (error: unknown): Error => (error instanceof LockkeeperError ? error : new TypeError('fetch failed', { cause: error }));
+
+const clientOf = ({ protocol }: URL): typeof http | typeof https => (protocol === 'https:' ? https : http);
+
+function toResponse(message: IncomingMessage): FetchResponse {
+  const get = (name: string): string | null => message.headers[name.toLowerCase()]?.toString() ?? null;
+  const compressed = /^(x-)?gzip$/i.test(get('content-encoding') ?? '');
+  // The flush mode accepts an empty body. Errors reach the reader through the stream.
+  const body = compressed ? pipeline(message, createGunzip({ finishFlush: zlib.Z_SYNC_FLUSH }), () => undefined) : message;
+  return { status: message.statusCode ?? 0, headers: { get }, body };
+}
