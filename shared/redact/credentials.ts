@@ -15,6 +15,7 @@ export function withoutCredentials(environment: Readonly<Record<string, string |
 
 /** Extracts credentials from a URL or connection string, both raw and percent-decoded. For `https://token@host`, returns the token. */
 export function credentialParts(value: string): string[] {
+  if (!/[@=]/.test(value)) return [];
   const raw = [...userinfo(value), ...captured(value, /[?&](?:password|pass|pwd)=([^&#\s]+)/gi), ...assigned(value)];
   return [...new Set(raw.flatMap((part) => [part, decoded(part)]))].filter((part) => part !== '' && part !== value);
 }

@@ -66,6 +66,11 @@ export interface Decoding {
   readonly joined?: 'lines' | 'bytes';
 }
 
+/** Whether a complete text has no escape, line break or separated bytes. */
+export const hasOneDecoding = (text: string): boolean => !hasTrigger(text) && !hasBreak(text, false) && !separatedBytes.test(text);
+
+const hasTrigger = (text: string): boolean => schemes.some(({ trigger }) => text.includes(trigger));
+
 /**
  * Returns all decodings of a text, starting with the text itself.
  * @param more set if more text may follow, so that a possible trailing separator is removed too.
@@ -105,7 +110,7 @@ const oneEscape = new Map(
 );
 
 function unescapeAll(view: DecodedView): DecodedView | undefined {
-  if (!schemes.some(({ trigger }) => view.text.includes(trigger))) return undefined;
+  if (!hasTrigger(view.text)) return undefined;
   return decodeView(view, anyEscape, ([text]) => {
     const one = oneEscape.get(text.charAt(0));
     const match = one?.pattern.exec(text);

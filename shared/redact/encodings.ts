@@ -3,14 +3,16 @@
 /** JSON-escaped once and twice, including variants that escape `/` or non-ASCII characters. */
 export function jsonForms(value: string): string[] {
   const once = [...new Set(jsonEscapes(value))];
-  return [...once, ...once.flatMap(jsonEscapes)];
+  return once.concat(...once.map(jsonEscapes));
 }
 
 function jsonEscapes(value: string): string[] {
   const plain = JSON.stringify(value).slice(1, -1);
+  const slashes = plain.replaceAll('/', '\\/');
+  if (!/[\u0080-\uffff]/.test(plain)) return [plain, slashes];
   const unicode = (text: string, write: (hex: string) => string) =>
     text.replace(/[\u0080-\uffff]/g, (unit) => `\\u${write(unit.charCodeAt(0).toString(16).padStart(4, '0'))}`);
-  return [plain, plain.replaceAll('/', '\\/'), unicode(plain, (hex) => hex), unicode(plain, (hex) => hex.toUpperCase())];
+  return [plain, slashes, unicode(plain, (hex) => hex), unicode(plain, (hex) => hex.toUpperCase())];
 }
 
 /** Percent-encoded: as a component, as a whole URL, strictly, as a form with `+`; with upper-case and lower-case hex. */
@@ -19,22 +21,22 @@ export function percentForms(value: string): string[] {
   const component = encodeURIComponent(wellFormed);
   const strict = component.replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
   const form = new URLSearchParams({ v: wellFormed }).toString().slice(2);
-  const upper = [component, encodeURI(wellFormed), strict, form, component.replaceAll('%20', '+')];
-  return upper.flatMap((text) => [text, text.replace(/%[0-9A-F]{2}/g, (triple) => triple.toLowerCase())]);
+  const upper = [...new Set([component, encodeURI(wellFormed), strict, form, component.replaceAll('%20', '+')])];
+  return upper.concat(upper.map((text) => text.replace(/%[0-9A-F]{2}/g, (triple) => triple.toLowerCase())));
 }
 
 /** Base64 and base64url, padded and unpadded, at all three byte alignments. Edge characters that depend on neighboring bytes are trimmed. */
 export function base64Forms(value: string): string[] {
-  const bytes = Buffer.from(value);
+  const bytes = Buffer.from(`\0\0${value}`);
   const forms: string[] = [];
   for (const before of [0, 1, 2]) {
-    const padded = Buffer.concat([Buffer.alloc(before), bytes])
-      .toString('base64')
-      .slice(Math.ceil((before * 8) / 6));
-    const lastWhole = Math.floor(((before + bytes.length) * 8) / 6) - Math.ceil((before * 8) / 6);
-    forms.push(padded, padded.replace(/=+$/, ''), padded.slice(0, lastWhole));
+    const first = Math.ceil((before * 8) / 6);
+    const end = ((before + bytes.length - 2) * 8) / 6;
+    const standard = bytes.toString('base64', 2 - before);
+    const alphabets = /[+/]/.test(standard) ? [standard, standard.replaceAll('+', '-').replaceAll('/', '_')] : [standard];
+    for (const text of alphabets) forms.push(text.slice(first), text.slice(first, Math.ceil(end)), text.slice(first, Math.floor(end)));
   }
-  return forms.flatMap((text) => [text, text.replaceAll('+', '-').replaceAll('/', '_')]);
+  return forms;
 }
 
 /** Lower-case hex. The scanner lower-cases its input to match other cases. */

@@ -37,8 +37,9 @@ export function formsOf(value: string): SecretForms {
 }
 
 function encodedForms(value: string): Form[] {
-  const texts = new Set([value, ...jsonForms(value), ...percentForms(value), ...base64Forms(value), ...htmlForms(value)]);
-  return Array.from(texts, (text) => formOf(value, text));
+  // Most tokens have no character that needs escaping.
+  const escaped = /^[\w.-]*$/.test(value) ? [] : jsonForms(value).concat(percentForms(value), htmlForms(value));
+  return [...new Set([value].concat(escaped, base64Forms(value)))].map((text) => formOf(value, text));
 }
 
 /** Scales the fragment length by the encoding's expansion ratio. */

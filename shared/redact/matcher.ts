@@ -100,6 +100,7 @@ function commonLength(form: string, text: string, at: number): number {
 
 /** Sorts spans and merges overlapping ones. */
 export function joinSpans(spans: Span[]): Span[] {
+  if (spans.length < 2) return spans;
   const all: { start: number; end: number }[] = [];
   for (const span of spans.sort((a, b) => a.start - b.start)) {
     const last = all.at(-1);
@@ -119,6 +120,8 @@ function hashAt(text: string, at: number): number {
   );
 }
 
+const properPrefixes = (text: string): string[] => Array.from({ length: text.length - 1 }, (_, last) => text.slice(0, last + 1));
+
 /** The filter grows from 4,096 to 262,144 slots. */
 const [minBits, maxBits] = [12, 18];
 
@@ -131,7 +134,8 @@ function createBuckets(needleOf: (form: Form) => string) {
   const narrowed = new Map<readonly Form[], { readonly width: number; readonly byPrefix: Map<string, Form[]> }>();
   let bits = minBits;
   let hashes: Uint8Array | undefined; // allocated lazily, because many redactors never get a secret
-  const prefixes = new Set<string>();
+  /** Built on demand, because only streams need them. */
+  let prefixes: Set<string> | undefined;
   const none: readonly Form[] = [];
   /** Grows the filter to keep its load under 1/16, so that false positives stay rare. */
   function addToFilter(first: string): void {
@@ -167,7 +171,7 @@ function createBuckets(needleOf: (form: Form) => string) {
       }
       buckets.set(first, [form]);
       addToFilter(first);
-      for (let length = 1; length < minSecretLength; length++) prefixes.add(first.slice(0, length));
+      prefixes = undefined;
     },
     drop(form: Form): void {
       const forms = buckets.get(needleOf(form).slice(0, minSecretLength)) ?? [];
@@ -178,6 +182,7 @@ function createBuckets(needleOf: (form: Form) => string) {
     at: candidates,
     /** Whether `end` is a proper prefix of a search string. */
     begins(end: string): boolean {
+      prefixes ??= new Set([...buckets.keys()].flatMap(properPrefixes));
       if (end.length < minSecretLength) return prefixes.has(end);
       return bucket(end, 0).some((form) => needleOf(form).length > end.length && needleOf(form).startsWith(end));
     },

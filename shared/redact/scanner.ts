@@ -1,4 +1,4 @@
-import { type Decoding, decodingsOf, partialEscapeStart } from './decodings.ts';
+import { type Decoding, decodingsOf, hasOneDecoding, partialEscapeStart } from './decodings.ts';
 import { mayBeFullyEscaped, type SecretForms } from './forms.ts';
 import { createMatcher, joinSpans, type Matcher, type Span } from './matcher.ts';
 
@@ -36,6 +36,8 @@ export function createScanner(): Scanner {
   }
 
   function spans(text: string): Span[] {
+    // Most texts are field names and short values, which need only one search.
+    if (hasOneDecoding(text) && !hexRun.test(text)) return matcher.spans(text);
     return joinSpans(decodingsOf(text).flatMap(spansIn));
   }
 
