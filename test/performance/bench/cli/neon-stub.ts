@@ -19,12 +19,13 @@ const uriOf = (branch: string): string => `postgresql://owner:${passwordOf(branc
 const endpointsOf = (branch: string): object[] => [{ id: `ep-${branch}`, host: `ep-${branch}.neon.test`, type: 'read_write' }];
 
 /**
- * Just enough of Neon's API to create branches. Looking up a line's branch and creating it each take `latencyMs`; other requests are answered
- * at once. The provider simulator would add Neon's project lock and its own CPU time to the measurement.
+ * Just enough of Neon's API to create branches. Looking up a line's branch and creating it each take `latencyMs`; other requests take
+ * `otherMs`. The provider simulator would add Neon's project lock and its own CPU time to the measurement.
  */
-export async function startNeonStub(): Promise<NeonStub> {
+export async function startNeonStub(otherMs = 0): Promise<NeonStub> {
   const branches = new Map<string, { id: string; name: string }>([[main.name, main]]);
   let created = 0;
+  const other = (body: object): object => (otherMs > 0 ? setTimeout(otherMs, body) : body);
 
   async function create(request: IncomingMessage): Promise<object> {
     const { name } = ((await json(request)) as { branch: { name: string } }).branch;
@@ -32,12 +33,12 @@ export async function startNeonStub(): Promise<NeonStub> {
     const connection = { connection_uri: uriOf(branch.id), connection_parameters: { database: 'neondb', host: `ep-${branch.id}.neon.test` } };
     branches.set(name, branch);
     created += 1;
-    return setTimeout(latencyMs, { branch, databases, endpoints: endpointsOf(branch.id), connection_uris: [connection] });
+    return setTimeout(latencyMs, { branch, databases, endpoints: endpointsOf(branch.id), operations: [], connection_uris: [connection] });
   }
 
-  async function list(search: string | null): Promise<object> {
-    if (search !== main.name) await setTimeout(latencyMs);
-    return { branches: search === null ? [...branches.values()] : [branches.get(search)].filter(Boolean) };
+  function list(search: string | null): object {
+    const body = { branches: search === null ? [...branches.values()] : [branches.get(search)].filter(Boolean) };
+    return search === main.name ? other(body) : setTimeout(latencyMs, body);
   }
 
   function respond(request: IncomingMessage): object {
@@ -45,7 +46,14 @@ export async function startNeonStub(): Promise<NeonStub> {
     if (pathname.endsWith('/branches')) return request.method === 'POST' ? create(request) : list(searchParams.get('search'));
     const id = searchParams.get('branch_id') ?? pathname.split('/')[4] ?? '';
     // One body serves all other routes, because clients ignore the fields they do not need.
-    return { branch: branches.get(id.slice('br-'.length)), databases, endpoints: endpointsOf(id), operations: [], uri: uriOf(id), password: passwordOf(id) };
+    return other({
+      branch: branches.get(id.slice('br-'.length)),
+      databases,
+      endpoints: endpointsOf(id),
+      operations: [],
+      uri: uriOf(id),
+      password: passwordOf(id),
+    });
   }
 
   const { url, close } = await listenOnLoopback(

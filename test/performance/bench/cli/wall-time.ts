@@ -1,6 +1,7 @@
 /** Wall time and peak memory of the CLI, measured as whole processes. */
 import { spawnSync } from 'node:child_process';
-import { atMost, type Row } from '../row.ts';
+import { atMost, type Row, withoutBudget } from '../row.ts';
+import { latencyMs } from './neon-stub.ts';
 import { alternate, timeProcess, type Usage } from './process.ts';
 import { applyWithLockkeeper, applyWithTerraform, lockkeeperIn, withProject } from './workloads.ts';
 
@@ -13,14 +14,19 @@ export interface CliOptions {
 
 const comparisons = [
   { lines: 5, target: 4, defaultRuns: 5 },
-  { lines: 200, target: 1.5, defaultRuns: 3 },
-  { lines: 1_000, target: 0.5, defaultRuns: 2 },
+  { lines: 200, target: 1.5, defaultRuns: 5 },
+  { lines: 1_000, target: 0.5, defaultRuns: 3 },
+  { lines: 200, otherRequestsMs: latencyMs, defaultRuns: 3 },
 ];
 const startUpTargets = { '--version': 4, '--help': 4, validate: 8 };
 
 const usageText = ({ seconds, megabytes }: Usage): string => `${seconds.toFixed(2)} s${megabytes > 0 ? `, ${megabytes.toFixed(0)} MB` : ''}`;
 const milliseconds = ({ seconds }: Usage): string => `${(seconds * 1000).toFixed(0)} ms`;
-const ratio = (what: string, target: number, value: number, ...details: string[]): Row => atMost(what, target, { value, digits: 2, unit: ' ×', details });
+
+function ratio(what: string, target: number | undefined, value: number, ...details: string[]): Row {
+  const measured = { value, digits: 2, unit: ' ×', details };
+  return target === undefined ? withoutBudget(what, measured) : atMost(what, target, measured);
+}
 
 /** The first command after a change builds the CLI and fills its compile cache. */
 const warmUp = (checkout: string): Promise<Usage> => applyWithLockkeeper(checkout, 1);
@@ -33,14 +39,15 @@ export async function againstTerraform({ checkout, runs }: CliOptions): Promise<
   }
   await warmUp(checkout);
   const rows: Row[] = [];
-  for (const { lines, target, defaultRuns } of comparisons) {
+  for (const { lines, target, otherRequestsMs, defaultRuns } of comparisons) {
     const [ours, theirs] = await alternate(
       runs ?? defaultRuns,
-      () => applyWithLockkeeper(checkout, lines),
+      () => applyWithLockkeeper(checkout, lines, otherRequestsMs),
       () => applyWithTerraform(lines),
     );
     const details = [`Lockkeeper: ${usageText(ours)}`, `${stdout.split('\n')[0]}: ${usageText(theirs)}`];
-    rows.push(ratio(`against Terraform: ${lines.toLocaleString('en-US')} lines`, target, ours.seconds / theirs.seconds, ...details));
+    const what = `against Terraform: ${lines.toLocaleString('en-US')} lines${otherRequestsMs ? ', every request delayed' : ''}`;
+    rows.push(ratio(what, target, ours.seconds / theirs.seconds, ...details));
   }
   return rows;
 }

@@ -24,8 +24,8 @@ export async function withProject<T>(lines: number, use: (folder: string) => Pro
 }
 
 /** @throws Error unless the apply succeeds and creates every branch. */
-export async function applyWithLockkeeper(checkout: string, lines: number): Promise<Usage> {
-  const neon = await startNeonStub();
+export async function applyWithLockkeeper(checkout: string, lines: number, otherRequestsMs = 0): Promise<Usage> {
+  const neon = await startNeonStub(otherRequestsMs);
   const command = [...lockkeeperIn(checkout), 'apply', '--pr', '1', '--concurrency', String(concurrency)];
   const variables = { NEON_API_URL: neon.url, NEON_API_KEY: 'napi_benchmark' };
   const usage = await withProject(lines, (folder) => timeProcess(command, folder, variables)).finally(neon.close);

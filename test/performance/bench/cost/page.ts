@@ -45,7 +45,8 @@ Measured on ${record.date}: ${record.machine}, Node.js ${record.node}. [results.
 ${comparison(record.rows, 'against Terraform', 'Apply')}
 
 Median wall time and peak resident memory of the main process, in alternating runs from empty state, 50 at a time. Lockkeeper creates
-\`neon.branch\` lines on a loopback server that takes 100 ms to find a branch and 100 ms to create it, and answers other requests at once.
+\`neon.branch\` lines on a loopback server that takes 100 ms to find a branch and 100 ms to create it. A line's three other requests are
+answered at once, except in the last row. Branches are ready immediately and need no password reset, which is not so at Neon.
 Terraform creates \`terraform_data\` resources that each run \`sleep 0.2\`. This compares the tools' overhead; a real provider's rate limits dominate large plans.
 
 ## Start-up and large plans
