@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 
-const largeInputBytes = { report: 8 * 1024 * 1024, plan: 32 * 1024 };
+const largeInputBytes = { report: 8 * 1024 * 1024, plan: 128 * 1024 };
 
 /**
  * Trades speed for memory, so that a 50 MB report or a 10,000-line plan fits in a 512 MB process. Call before parsing: by default

@@ -31,7 +31,10 @@ export type Release = ResolvedScope & Omit<ReleaseContext, 'pullRequest'>;
 
 /** Takes each field from the flags, then `LOCKKEEPER_CTX_*`, then CI variables, then git. @throws LockkeeperError CTX_NULL without a branch or pull request. */
 export async function resolveScope(selector: Selector, environment: Environment, folder: string): Promise<ResolvedScope> {
-  const git = await localGit(folder);
+  return scopeFrom(selector, environment, folder, await localGit(folder));
+}
+
+function scopeFrom(selector: Selector, environment: Environment, folder: string, git: LocalGit | undefined): ResolvedScope {
   const { env, branch, sha, pr } = selector;
   const given = [withoutEmpty({ environment: env, branch, sha, pullRequest: pr }), overrideFacts(environment)].map(normalizeFacts);
   const known = mergeFacts(...given, ciFacts(environment), git?.facts ?? {});
@@ -66,8 +69,8 @@ function toCheckout(git: LocalGit | undefined, folder: string, { defaultBranch }
 
 /** Like `resolveScope`, but requires a branch and a commit. @throws LockkeeperError CTX_NULL; USAGE for an unknown commit. */
 export async function resolveRelease(selector: Selector, environment: Environment, folder: string): Promise<Release> {
-  const resolved = await resolveScope(selector, environment, folder);
   const git = await localGit(folder);
+  const resolved = scopeFrom(selector, environment, folder, git);
   const ref = selector.branch ?? environment['LOCKKEEPER_CTX_BRANCH'];
   if (resolved.branch === undefined && ref && parsePullRequest(ref)) {
     throw missing(`${ref.trim()} names a pull request, but not its source branch.`, `Pass --pr ${parsePullRequest(ref)} --branch <source branch>.`);

@@ -1,7 +1,6 @@
-import { createHash } from 'node:crypto';
+import { sha256 } from '../../json/sha256.ts';
 
-/** Hex SHA-256. Apply an HMAC before storing it, because a short value can be guessed from its plain hash. */
-export const sha256 = (text: string): string => createHash('sha256').update(text, 'utf8').digest('hex');
+export { sha256 };
 
 /** Hex SHA-256 of the attributes, independent of key order. */
 export function stateDigest(state: Readonly<Record<string, string | null>>): string {

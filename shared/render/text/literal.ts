@@ -13,7 +13,13 @@ export interface ShownLiteral {
   readonly note: string;
 }
 
-const graphemes = new Intl.Segmenter('en');
+let segmenter: Intl.Segmenter | undefined;
+
+/** Creates the segmenter on first use, because loading its tables would slow every command's start. */
+function graphemesOf(text: string): Intl.Segments {
+  segmenter ??= new Intl.Segmenter('en');
+  return segmenter.segment(text);
+}
 
 /** @param longest UTF-16 units of the escaped text that are shown. */
 export function showLiteral(value: string, longest: number): ShownLiteral {
@@ -23,7 +29,7 @@ export function showLiteral(value: string, longest: number): ShownLiteral {
     .replace(/[␣ˋ]|^\u3000|\u3000$/g, unicodeEscape)
     .replace(/ {2,}|^ | $/g, (spaces) => '␣'.repeat(spaces.length));
   const isCut = escaped.length > longest;
-  const shown = isCut ? `${escaped.slice(0, graphemes.segment(escaped).containing(longest)?.index)}…` : escaped;
+  const shown = isCut ? `${escaped.slice(0, graphemesOf(escaped).containing(longest)?.index)}…` : escaped;
   const reason = isCut ? 'shortened' : ambiguityOf(escaped);
   const unescaped = shown.replace(/\\(["\\])/g, '$1');
   const needsQuotes = /^"|^$/.test(unescaped) || !text.startsWith(isCut ? unescaped.slice(0, -1) : unescaped);

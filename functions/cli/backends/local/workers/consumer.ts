@@ -22,6 +22,9 @@ export interface Consumer {
 /** Finds delayed messages and those of other processes. This process's own sends are delivered at once. */
 const pollMs = 25;
 
+/** Jobs that start together also compute and wait together. Smaller groups compute while the others wait for a provider. */
+const receiveBatch = 10;
+
 /** Feeds a queue to a handler, one message per call, as Lambda's event source mapping does. */
 export function consume(queues: SqliteQueues, { queue, concurrency, visibilitySeconds, handler, onError }: ConsumerOptions): Consumer {
   const tasks = new Set<Promise<unknown>>();
@@ -34,7 +37,7 @@ export function consume(queues: SqliteQueues, { queue, concurrency, visibilitySe
   }
 
   function poll(): void {
-    if (!stopped && free > 0) track(receive(free));
+    if (!stopped && free > 0) track(receive(Math.min(free, receiveBatch)));
   }
 
   /** Reserves the slots first, so that overlapping receives cannot exceed the concurrency. */
