@@ -14,7 +14,7 @@ async function meter(op: Op, provider: ProviderBlock) {
   onTestFinished(stop);
   const identity = await op.identity(call);
 
-  async function read(params: Params) {
+  async function read(params: Params, method: 'read' | 'list' = 'read') {
     const traffic = { requests: 0, bytes: 0, mostAtOnce: 0 };
     let running = 0;
     const http: ProviderHttp = {
@@ -27,8 +27,9 @@ async function meter(op: Op, provider: ProviderBlock) {
         return response;
       },
     };
-    const { resources } = await op.read(resolve(op.defaults(params, context)), { ...call, identity, http });
-    return { ...traffic, found: resources.length };
+    const args = [resolve(op.defaults(params, context)), { ...call, identity, http }] as const;
+    const resources = method === 'list' ? await op.list?.(...args) : (await op.read(...args)).resources;
+    return { ...traffic, found: resources?.length };
   }
   return { control: sim.control, read };
 }
@@ -61,6 +62,16 @@ describe('reading a Neon line', () => {
 });
 
 describe('reading a Vercel line', () => {
+  it('looks for unmanaged variables without listing other previews', async () => {
+    const { control, read } = await meter(env, { project: demo.vercelProject, team: demo.vercelTeam });
+    const { found = 0 } = await read({}, 'list');
+    control.edit('vercel.add', { key: 'SHARED', value: 'value', target: 'preview' });
+    control.edit('vercel.add', { key: 'STRAY', value: 'value', branch: context.branch });
+    const small = await read({}, 'list');
+    for (const at of range(0, 300)) control.edit('vercel.add', { key: 'STRAY', value: 'other', branch: `other-${at}` });
+    expect(await read({}, 'list')).toEqual({ ...small, requests: 1, found: found + 2 });
+  });
+
   it.each([{ target: 'preview', branch: context.branch }, { target: 'production' }] as const)(
     'decrypts only its own values, five at a time, however many previews exist: $target',
     async (place) => {

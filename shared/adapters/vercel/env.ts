@@ -183,7 +183,10 @@ async function restore(resource: LiveResource, { secret, form }: Previous, call:
 /** Lists the target's variables that apply to the line's branch, excluding system variables. */
 async function list(params: ResolvedParams, call: VercelCall): Promise<readonly LiveResource[]> {
   const { target, branch } = placesOf(params)('');
-  return (await listVariables(call, { target })).flatMap((record) => {
+  const filtered = await listVariables(call, { target, branch });
+  // That a branch's list includes the variables for all branches is unverified (V24), so it counts only if it shows one.
+  const isComplete = branch === everyBranch || filtered.some((record) => isAt(record, { target, branch: everyBranch, name: record.key }));
+  return (isComplete ? filtered : await listVariables(call, { target })).flatMap((record) => {
     const found = [everyBranch, branch].map((each) => ({ target, branch: each, name: record.key })).find((place) => isAt(record, place));
     return found === undefined || record.type === 'system' ? [] : [resourceAt(record, found)];
   });
