@@ -1,6 +1,6 @@
 /** Builds a third-party adapter against the package. */
-import { execFileSync } from 'node:child_process';
-import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { appendFileSync, cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -65,10 +65,15 @@ describe('a checkout that lists the adapter in adapters.ts', () => {
     writeFileSync(join(checkout, 'adapters.ts'), list.replaceAll(/^ {3}/gm, '').replace('lockkeeper-notes', './notes/note.js'));
     writeFileSync(join(checkout, 'release.plan.yaml'), plan);
 
+    appendFileSync(join(published, 'note.js'), 'console.log("adapter has", process.env.NOTES_TOKEN);');
     await bundleCli(checkout, join(checkout, 'dist'), 'silent');
     const main = join(checkout, 'dist', 'cli', 'main.mjs');
     const said = execFileSync(process.execPath, [main, 'validate'], { cwd: checkout, encoding: 'utf8' });
     expect(said).toContain('release.plan.yaml is valid: preview (1 line), production (1 line).');
+    const env = { ...process.env, LOCKKEEPER_DEBUG: '1', NOTES_TOKEN: 'canary-notes-token' };
+    const { stdout, stderr } = spawnSync(process.execPath, [main, 'validate', '--json'], { cwd: checkout, encoding: 'utf8', env });
+    expect(JSON.parse(stdout)).toMatchObject({ command: 'validate' });
+    expect(stderr).toContain('adapter has [REDACTED]');
     const chunks = globSync(join(checkout, 'dist', 'cli', '*.mjs')).map((file) => readFileSync(file, 'utf8'));
     expect(chunks.join('').match(/name\s*=\s*"LockkeeperError"/g)).toHaveLength(1);
   });
