@@ -17,17 +17,18 @@ import { storedSecretSource } from './workers/stored-secrets.ts';
 
 const plan = 'release.plan.yaml';
 
-async function project() {
+async function project(policy = 'version: 1') {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-backend-'));
   const sim = await startSim();
   onTestFinished(() => sim.stop().then(() => rmSync(cwd, { recursive: true })));
   writeFileSync(join(cwd, plan), `version: 1\nchanges:\n  - { id: url, adapter: clerk, op: redirect_allow, url: "https://\${ctx.scope}.example.test/" }\n`);
-  for (const command of ['init -q -b main', '-c user.name=a -c user.email=a@example.test commit -q --allow-empty -m first'])
+  writeFileSync(join(cwd, 'lockkeeper.yaml'), policy);
+  for (const command of ['init -q -b main', 'add lockkeeper.yaml', '-c user.name=a -c user.email=a@example.test commit -q --allow-empty -m first'])
     execFileSync('git', command.split(' '), { cwd });
   const [notes, logged]: [string[], string[]] = [[], []];
   const context: Context = {
     cwd,
-    environment: { CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' },
+    environment: { SLACK_API_URL: sim.urls.slack, CLERK_API_URL: sim.urls.clerk, CLERK_SECRET_KEY: 'canary-clerk-key' },
     reporter: { note: (text) => void notes.push(text), progress: { show: () => undefined, clear: () => undefined } },
     redactor: createRedactor(),
     signal: new AbortController().signal,
@@ -58,6 +59,21 @@ it('runs overlapping calls, and is not disturbed by one that throws', async () =
   const failing = backend.write('operate', () => Promise.reject(new Error('refused'))).catch((error: Error) => error.message);
   expect(await Promise.all([failing, apply(1), apply(2), apply(3)])).toEqual(['refused', 'complete', 'complete', 'complete']);
   expect([await apply(1), isLocked()]).toEqual(['complete', false]);
+});
+
+it.each([
+  [1, JSON.stringify({ botToken: 'xoxb-canary-0000000000', signingSecret: 'canary-000000000000000' })],
+  [0, 'canary-not-json'],
+  [0, ''],
+])('posts %i Slack cards for an approval request if secrets.json has %j', async (cards, secret) => {
+  const { sim, context, backend, notes, logged } = await project(
+    '{ version: 1, environments: { production: { approvers: [{ github: ada }], slack: { channel: C0RELEASES } } } }',
+  );
+  openVault(join(context.cwd, 'state/secrets.json')).write('secret', 'lockkeeper/slack', secret);
+  const { report } = await backend.run({ intent: 'apply', plan, env: 'production', options: { reconcile: false } });
+  expect(report.status).toBe('awaiting');
+  expect(sim.state().slack?.channels[0]?.messages).toHaveLength(cards);
+  expect(JSON.stringify([report, notes, logged])).not.toContain('canary');
 });
 
 it('shows only errors of the workers, and masks their log', async () => {

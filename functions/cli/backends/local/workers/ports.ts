@@ -12,7 +12,7 @@ import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../store.ts';
-import { loadKeys, localSecretSource } from './secrets.ts';
+import { loadKeys, localChat, localSecretSource } from './secrets.ts';
 import { localStateMachine } from './state-machine.ts';
 import { localToolRunner } from './tool-runner.ts';
 
@@ -62,7 +62,12 @@ export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }
       const redactor = createRedactor();
       redactor.registerEnvironment(credentials);
       const job = { ...shared, redactor, log: createLocalLog(context, redactor) };
-      return { ...job, bindOp: createOpBinder(environment, job, direct), secrets: sim ? simulatedSource : localSecretSource(vault, environment, job) };
+      return {
+        ...job,
+        ...localChat(vault, environment, job),
+        bindOp: createOpBinder(environment, job, direct),
+        secrets: sim ? simulatedSource : localSecretSource(vault, environment, job),
+      };
     },
     async close() {
       await tools.close();
