@@ -2,8 +2,9 @@ import { type Clone, cloned } from '../../functions/cli/checkout/clone.fixture.t
 import type { Sim } from '../../infra/simulator/sim.ts';
 import { check } from '../e2e/demo/chapter.ts';
 import { canaries } from '../e2e/harness/harness.ts';
+import type { Agent } from '../e2e/mcp-agent.ts';
 import type { Endpoint } from './endpoint.ts';
-import { lockkeeper, type ProcessResult } from './lockkeeper.ts';
+import { lockkeeper, lockkeeperMcp, type ProcessResult } from './lockkeeper.ts';
 import type { Person } from './person.ts';
 
 /** The fields of `--json` output that these tests read. */
@@ -19,6 +20,8 @@ export interface Checkout extends Pick<Clone, 'folder' | 'git' | 'write' | 'comm
   push(branch: string, files: Readonly<Record<string, string>>): string;
   /** Runs a CLI command as the given user, or as the root user. */
   type(person: Person | undefined, ...args: string[]): Promise<ProcessResult>;
+  /** Connects an agent that has the given user's credentials. */
+  agent(person: Person, stack: string): Promise<Agent>;
   /** Runs a CLI command with `--json`. */
   json(person: Person | undefined, ...args: string[]): Promise<{ readonly exit: number | null; readonly document: Document }>;
 }
@@ -41,6 +44,7 @@ export function checkoutOf(endpoint: Endpoint, sim: Sim): Checkout {
       return sha;
     },
     type,
+    agent: (person, stack) => lockkeeperMcp(endpoint, stack, person.credentials, clone.folder),
     async json(person, ...args) {
       const { exit, stdout, stderr } = await type(person, ...args, '--json');
       if (!stdout.startsWith('{')) throw new Error(`lockkeeper ${args.join(' ')} printed no document (${exit}): ${stderr}`);

@@ -1,8 +1,10 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { type Agent, connectAgent } from '../e2e/mcp-agent.ts';
 import { type Endpoint, variablesOf } from './endpoint.ts';
 
 const root = join(import.meta.dirname, '..', '..');
+const main = join(root, 'functions', 'cli', 'main.ts');
 
 export interface ProcessResult {
   readonly exit: number | null;
@@ -10,9 +12,12 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
+export const lockkeeperMcp = (endpoint: Endpoint, stack: string, credentials: Readonly<Record<string, string>>, cwd: string): Promise<Agent> =>
+  connectAgent({ command: process.execPath, args: [main, 'mcp', '--stack', stack], cwd, env: { ...variablesOf(endpoint), ...credentials } });
+
 /** Runs the CLI as a child process against the endpoint. */
 export function lockkeeper(endpoint: Endpoint, args: readonly string[], more: Readonly<Record<string, string>> = {}, cwd = root): Promise<ProcessResult> {
-  const child = spawn(process.execPath, [join(root, 'functions', 'cli', 'main.ts'), ...args], {
+  const child = spawn(process.execPath, [main, ...args], {
     cwd,
     env: { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1', ...variablesOf(endpoint), ...more },
     stdio: ['ignore', 'pipe', 'pipe'],

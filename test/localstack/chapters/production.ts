@@ -80,6 +80,9 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
 
     await rejected(checkout, ada, grace);
     page.step('ada rejects the next plan, then retries the run', 'The first run ends as rejected; the retry requests approval again, and grace approves it');
+
+    await releaseThroughAgent(checkout, ada, grace);
+    page.step('grace’s agent requests a release through lockkeeper mcp', 'ada runs the command that the agent hands over, and the agent reads the receipt');
     await untilIdle(context);
   },
 });
@@ -116,4 +119,18 @@ async function rejected(checkout: Checkout, ada: Person, grace: Person): Promise
   const again = await checkout.json(ada, 'retry', receiptIn(rejection).run, ...here);
   const approved = await checkout.json(grace, 'approve', digestIn(again), ...here);
   check(approved.exit === 0 && receiptIn(approved).status === 'complete', 'the retry is applied after another user approves', approved);
+}
+
+async function releaseThroughAgent(checkout: Checkout, ada: Person, grace: Person): Promise<void> {
+  checkout.push('main', { 'release.plan.yaml': livePlan('third') });
+  const { call, client } = await checkout.agent(grace, stackName);
+  try {
+    const request = await call<{ run: string; commands: { approve: string } }>('apply', { env: 'production' });
+    check(request.error?.code === 'ENV_NOT_APPROVED', 'the agent’s run waits for approval', request);
+    await checkout.json(ada, ...request.commands.approve.split(' ').slice(1));
+    const { receipt } = await call<{ receipt: RunReport }>('receipt', { run: request.run });
+    check(receipt.status === 'complete', 'the handed-over command applies the plan', receipt);
+  } finally {
+    await client.close();
+  }
 }

@@ -1,11 +1,14 @@
 /** A new user's path from the packed tarball: empty account, setup, pull request, receipt, and then a CDK app of their own. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { cloned } from '../../../functions/cli/checkout/clone.fixture.ts';
 import { freeLoopbackUrl } from '../../../functions/cli/setup/trial/ministack.ts';
 import { releasePullRequest } from '../../../functions/cli/setup/trial/pull-request.ts';
 import { browse } from '../../../infra/simulator/browser.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
+import { connectAgent } from '../../e2e/mcp-agent.ts';
 import { type Endpoint, variablesOf } from '../endpoint.ts';
 import { deployOwnApp } from './own-app.ts';
 import { createUser, installPackage, type User } from './user.ts';
@@ -26,6 +29,7 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
   const user = createUser(endpoint, folder, clone.folder);
   try {
     await step('pack and install', () => installPackage(folder));
+    await step('mcp --sim', () => applyThroughAgent(folder, clone.folder));
     await step('setup --sim, up to the first receipt', async () =>
       user.expect('setup --sim', { ok: true, receipt: { status: 'complete', managed: 3 } }, { env: { AWS_ENDPOINT_URL: await freeLoopbackUrl() } }),
     );
@@ -49,6 +53,12 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
     clone.remove();
     await sim.stop();
   }
+}
+
+async function applyThroughAgent(installed: string, cwd: string): Promise<void> {
+  assert(existsSync(join(installed, 'node_modules/lockkeeper/docs/skills/lockkeeper/SKILL.md')), 'the package contains the skill');
+  const { call, client } = await connectAgent({ command: join(installed, 'node_modules/.bin/lockkeeper'), args: ['mcp', '--sim'], cwd });
+  assert.partialDeepStrictEqual(await call('apply').finally(() => client.close()), { ok: true, receipt: { status: 'complete' } });
 }
 
 async function setUp(user: User, sim: Sim): Promise<Outputs> {
