@@ -15,6 +15,8 @@ const lock = JSON.parse(text(join(root, 'package-lock.json'))) as { packages: Re
 const outdir = mkdtempSync(join(tmpdir(), 'lockkeeper-dependencies-'));
 /** Lock file keys of the packages that a bundle contains or imports. */
 const shipped = new Set<string>();
+/** Packages that the MCP SDK compiles into its own files. Its source maps name them by their place in its workspace. */
+const vendored = new Set<string>();
 
 beforeAll(async () => {
   await bundle(root, outdir, 'silent');
@@ -25,7 +27,9 @@ beforeAll(async () => {
   const resolved = entryPoints.flatMap((file) => [...text(file).matchAll(/import\.meta\.resolve\("([\w@][^"]*)"\)/g)].map(([, path]) => ({ path })));
   for (const path of [...contained, ...[...imported, ...resolved].map(({ path }) => `node_modules/${path}/`)]) {
     const [key] = /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path) ?? [];
-    if (key) shipped.add(key.slice(0, -1));
+    const [, copy] = /\/\.pnpm\/(@?[^@]+)@/.exec(path) ?? [];
+    if (copy) vendored.add(copy);
+    else if (key) shipped.add(key.slice(0, -1).replace('@modelcontextprotocol/core-internal', '@modelcontextprotocol/server'));
   }
 });
 afterAll(() => rmSync(outdir, { recursive: true, force: true }));
@@ -33,6 +37,11 @@ afterAll(() => rmSync(outdir, { recursive: true, force: true }));
 test('every package that a bundle contains or imports is a production dependency in the lock file', () => {
   const hidden = [...shipped].filter((key) => !lock.packages[key] || lock.packages[key].dev || lock.packages[key].devOptional);
   expect(hidden).toEqual([]);
+});
+
+test('the manual names every vendored package, because npm audit cannot see them', () => {
+  const manual = text(join(root, 'docs/guides/install.md'));
+  expect([...vendored].filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
 });
 
 test('every production dependency is used by a bundle', () => {
