@@ -242,3 +242,11 @@ environments:
     expect(loginForPrincipal(policyOf(), 'arn:aws:iam::111122223333:user/bob')).toBeUndefined();
   });
 });
+
+it.each([
+  ['protected: false, approvers: [{ github: ci, aws: "arn:aws:iam::123456789012:role/ci" }]', 0],
+  ['approvers: [{ github: ci, aws: "arn:aws:iam::123456789012:role/ci" }]', 1],
+  ['protected: false, approvers: [{ github: ci }]', 1],
+])('an unprotected environment with %s has %i warnings', (settings, count) => {
+  expect(readPolicy(`version: 1\nenvironments: { preview: { ${settings} } }`, 'lockkeeper.yaml').warnings).toHaveLength(count);
+});

@@ -28,6 +28,7 @@ it('never reads a value as a flag', () => {
 
 it.each([
   ['command', 'approve', 'Input `command`'],
+  ['command', 'destroy', 'needs `pr` or `branch`'],
   ['wait', 'maybe', 'Input `wait`'],
   ['wait-timeout', '10m', 'a number of seconds'],
   ['role-duration-seconds', '60', '900'],

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { ciFacts } from '../checkout/ci-variables.ts';
 import { repositoryRoot, resolveProjectFolder } from '../checkout/project-folder.ts';
 import { pathInRepository } from '../checkout/pushed.ts';
 import { parseCommandLine } from '../command-line.ts';
@@ -17,7 +18,7 @@ export const inputSchema = z.object({
   command: z.enum(['validate', 'plan', 'apply', 'destroy']).default('validate'),
   stack: text,
   'role-to-assume': z.string().startsWith('arn:', 'expected the ARN of an IAM role').optional(),
-  'role-duration-seconds': seconds.min(900).max(43_200).default(3600),
+  'role-duration-seconds': seconds.min(900, 'the minimum is 900').max(43_200, 'the maximum is 43200').default(3600),
   'aws-region': text,
   environment: text,
   'working-directory': z.string().default('.'),
@@ -51,6 +52,9 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   // With `=`, no value can be read as another flag.
   const flags = Object.entries({ stack, env, plan, pr, branch, sha }).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
   const { invocation } = parseCommandLine([command, ...flags], version) as { invocation: Invocation };
+  // An expression that came out empty looks like an omitted input, and would select the workflow's own branch.
+  if (command === 'destroy' && !(invocation.pr ?? branch ?? ciFacts(environment).pullRequest))
+    throw inputError('pr', 'destroy needs `pr` or `branch`, because this event has no pull request');
   const project = resolveProjectFolder(folder, invocation);
   const root = repositoryRoot(folder);
   const path = pathInRepository(root, project.cwd, project.invocation.plan);

@@ -8,7 +8,7 @@ import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { isForkEvent } from '../checkout/ci-variables.ts';
 import { execute } from '../execute.ts';
 import type { Context } from '../model/context.ts';
-import { Interrupted } from '../model/interrupted.ts';
+import { Interrupted, interruptedExit } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
 import { type Console, createConsole } from '../output/console.ts';
 import { errorText } from '../output/problem-text.ts';
@@ -59,7 +59,8 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
 
 function failureResult(error: unknown): CommandResult {
   const problem = error instanceof Interrupted ? cancellationProblem(error) : problemOf(error);
-  return { exit: codes[problem.code].exit || 1, problem, document: {}, text: (screen) => errorText(problem, screen) };
+  const exit = error instanceof Interrupted ? interruptedExit : codes[problem.code].exit || 1;
+  return { exit, problem, document: {}, text: (screen) => errorText(problem, screen) };
 }
 
 const cancellationProblem = ({ run }: Interrupted): Problem => ({

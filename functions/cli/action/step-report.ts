@@ -56,14 +56,14 @@ export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepR
     ],
     outputs: outputsOf(outcome, redactor),
     summary: report ? renderRunSummary({ ...report, ...(stack && { stack }) }) : renderFindingsSummary(title, findings, stack),
-    json: maskedJson(step ? envelopeWithFlags(envelope, step.invocation) : envelope, redactor, 2),
+    json: maskedJson(step ? envelopeWithFlags(envelope, step.invocation) : { ...envelope, command: null }, redactor, 2),
   };
 }
 
 function titleOf({ step, result, skipped }: StepOutcome): string {
   if (!step) return 'the step’s inputs are invalid.';
   const { plan, command } = step.invocation;
-  if (result.exit !== 0) return `could not ${command} \`${plan}\`.`;
+  if (result.exit !== 0) return `${skipped ? 'validate' : command} failed for \`${plan}\`.`;
   return `\`${plan}\` is valid.${skipped ? ` ${forkNotice.message}` : ''}`;
 }
 

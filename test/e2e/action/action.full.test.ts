@@ -20,7 +20,7 @@ const action = downloadAction(temp);
 const clone = cloned({ 'README.md': 'The storefront\n' });
 /** npm finds the packages in the cache that `npm ci` filled. */
 const machine = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => /^(PATH|HOME|NODE_COMPILE_CACHE|NODE_EXTRA_CA_CERTS|npm_config_(cache|registry|userconfig))$/i.test(name)),
+  Object.entries(process.env).filter(([name]) => /^(PATH|HOME|NODE_EXTRA_CA_CERTS|npm_config_(cache|registry|userconfig))$/i.test(name)),
 );
 const repository = { id: 2, default_branch: 'main' };
 const planFile = 'apps/web/release.plan.yaml';
@@ -32,7 +32,7 @@ beforeAll(async () => {
   harness = await openEmulatorHarness();
   services = await startIdentityServices(harness.stack.outputs);
   const environments = {
-    preview: { approvers: [{ github: 'acme-ci', aws: roleOf('ci-apply') }] },
+    preview: { protected: false, approvers: [{ github: 'acme-ci', aws: roleOf('ci-apply') }] },
     production: { approvers: [{ github: 'robin', aws: roleOf('robin') }] },
   };
   push('main', { 'lockkeeper.yaml': JSON.stringify({ version: 1, plans: [{ name: 'web', path: planFile }], events: { push: [] }, environments }) });
@@ -58,6 +58,7 @@ function startJob(ref: string, event: object): Job {
   checkOut(clone.origin, ref, join(workspace, 'src'));
   const variables = {
     ...machine,
+    NODE_COMPILE_CACHE: join(temp, 'compiled'),
     ...Object.fromEntries(Object.entries(harness.stack.environment).filter(([name]) => name.startsWith('AWS_ENDPOINT_URL'))),
     AWS_ENDPOINT_URL_STS: services.url,
     AWS_ENDPOINT_URL_CLOUDFORMATION: services.url,

@@ -42,7 +42,7 @@ export interface StepResult {
 export function downloadAction(temp: string): string {
   const folder = mkdtempSync(join(temp, 'action-'));
   for (const name of ['.npmrc', 'action.yml', 'adapters.ts', 'package.json', 'package-lock.json', 'events', 'functions', 'infra', 'shared'])
-    cpSync(join(root, name), join(folder, name), { recursive: true });
+    cpSync(join(root, name), join(folder, name), { recursive: true, filter: (path) => !path.endsWith('.test.ts') });
   return folder;
 }
 
