@@ -4,7 +4,7 @@
  */
 import { constants, cpSync, existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isAlive } from './local/lock/process-start.ts';
+import { isAlive } from '../shared/platform/process-start.ts';
 
 const prefix = 'dist.copy-';
 

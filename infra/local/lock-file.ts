@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { LockkeeperError } from '../../shared/errors/error.ts';
+import { isAlive, listens, processStart } from '../../shared/platform/process-start.ts';
 import { type Attachment, attach } from './lock/attach.ts';
 import { type HolderEndpoint, openHolderEndpoint } from './lock/holder-endpoint.ts';
 import { type Lock, type LockRecord, placeLock, readLock, releaseLock } from './lock/lock-record.ts';
-import { isAlive, listens, processStart } from './lock/process-start.ts';
 
 export type { Attachment } from './lock/attach.ts';
 
