@@ -63,7 +63,7 @@ function createPrinter({ json }: DemoOptions): Narrator {
   const print = (text: string): void => void write(text);
   const live = process.stdout.isTTY === true && process.env['TERM'] !== 'dumb';
   return {
-    ...textPrinter({ print, live, colour: live && !process.env['NO_COLOR'], columns: process.stdout.columns ?? 100 }),
+    ...textPrinter({ print, live, colour: live && !process.env['NO_COLOR'], columns: process.stdout.columns || 100 }),
     print,
     greet(afterMs, { harness }) {
       print('Lockkeeper demo: real handlers on a local AWS emulator, with simulated Neon, Vercel, Clerk and GitHub.\n');

@@ -4,14 +4,14 @@ import { createConsole, type OutputStream } from './console.ts';
 
 const secret = 'canary-value-7d1f';
 
-function captureConsole(terminal: boolean, colour = true) {
+function captureConsole(terminal: boolean, colour = true, columns = 40) {
   const output = { stdout: '', stderr: '' };
   const way = (name: keyof typeof output): OutputStream => ({
     write(text) {
       output[name] += text;
     },
     isTTY: terminal,
-    columns: 40,
+    columns,
   });
   const redactor = createRedactor();
   redactor.register(secret);
@@ -66,4 +66,12 @@ it('prints each step once in a pipe', () => {
   for (const detail of ['1', '2', '3']) console.progress.show('Applying', detail);
   console.progress.show('Finishing');
   expect(output.stderr).toBe('Applying: 1\nFinishing\n');
+});
+
+it('uses the default width on a terminal that reports 0 columns', () => {
+  const { said: output, console } = captureConsole(true, false, 0);
+  console.note('Running doctor now.');
+  console.progress.show('Uploading the code', '1 of 8');
+  expect(output.stderr).toMatch(/^Running doctor now\.\n.*1 of 8/s);
+  expect(console.screen).toMatchObject({ width: 100, columns: 100 });
 });

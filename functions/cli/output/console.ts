@@ -46,7 +46,7 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
     // Not through `err`, which would hold back the end of an escape sequence that could be the start of a secret.
     (text) => void stderr.write(maskUrlPasswords(redactor.mask(text))),
     stderr.isTTY === true,
-    () => stderr.columns ?? defaultWidth,
+    () => widthOf(stderr),
   );
   const screen = screenOf(stdout, colour);
   return {
@@ -75,14 +75,17 @@ export const maskedJson = (value: unknown, redactor: Redactor, indent?: number):
 
 const withoutUrlPasswords = (_key: string, value: unknown): unknown => (typeof value === 'string' ? maskUrlPasswords(value) : value);
 
-const columnsOf = (stream: OutputStream): number => (stream.isTTY === true ? (stream.columns ?? defaultWidth) : Number.POSITIVE_INFINITY);
+/** A pseudo-terminal without a size, as under `script` or in CI, reports 0 columns. */
+const widthOf = (stream: OutputStream): number => stream.columns || defaultWidth;
+
+const columnsOf = (stream: OutputStream): number => (stream.isTTY === true ? widthOf(stream) : Number.POSITIVE_INFINITY);
 
 function screenOf(stream: OutputStream, colour: boolean): Screen {
   const coloured = colour && stream.isTTY === true;
   return {
     paint: painter(coloured),
     colour: coloured,
-    width: stream.columns ?? defaultWidth,
+    width: widthOf(stream),
     ...(stream.isTTY === true ? { columns: columnsOf(stream) } : {}),
   };
 }
