@@ -1,10 +1,12 @@
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import type { CommandResult } from '../model/result.ts';
+import { withStack } from '../output/next-command.ts';
 import type { Finding } from './finding.ts';
 
 /** Lists each finding with its remedy. Exits with 1 if any check failed. */
-export function doctorResult(stack: string, findings: readonly Finding[]): CommandResult {
+export function doctorResult(stack: string, results: readonly Finding[]): CommandResult {
+  const findings = results.map((finding) => (finding.remedy === undefined ? finding : { ...finding, remedy: withStack(finding.remedy, stack) }));
   const missing = findings.filter(({ ok }) => !ok);
   const message = `${missing.length} of ${findings.length} checks failed for installation ${stack}.`;
   return {

@@ -57,3 +57,10 @@ it.each<[Partial<HintFlags>, string]>([
   };
   expect(envelopeWithFlags(envelope(''), { sim: false, local: false, stateDir: '.lockkeeper', ...typed })).toEqual(envelope(flags));
 });
+
+it('names the command in a help hint, and the installation in a setup hint', () => {
+  const given = { command: 'apply', stack: 'Staging', sim: false, local: false, stateDir: '.lockkeeper' };
+  const expected = '`lockkeeper apply --help`, `lockkeeper setup --stack Staging`';
+  expect(withFlags('`lockkeeper <command> --help`, `lockkeeper setup`', given)).toBe(expected);
+  expect(withFlags(expected, given)).toBe(expected);
+});

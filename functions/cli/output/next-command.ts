@@ -6,7 +6,7 @@ import type { Invocation } from '../model/input.ts';
 import type { Envelope } from './envelope.ts';
 
 /** The flags that a suggested command must repeat to act on the same state. */
-export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'stack' | 'local'> & Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan'>>;
+export type HintFlags = Pick<Invocation, 'sim' | 'stateDir' | 'stack' | 'local'> & Partial<Pick<Invocation, 'env' | 'branch' | 'pr' | 'plan' | 'command'>>;
 
 export interface DecisionCommands {
   readonly approve: string;
@@ -46,12 +46,20 @@ const scopedCommands: ReadonlySet<string> = new Set([
 
 /** Adds the user's flags to each backquoted `lockkeeper` command in a text, so that it can be pasted. Keeps flags that a command already has. */
 export function withFlags(text: string, given: HintFlags): string {
-  return text.replaceAll(suggestedCommand, (_whole, command: string, verb: string) => {
+  const flagged = withStack(text, given.stack).replaceAll(suggestedCommand, (whole, command: string, verb: string) => {
+    if (command.endsWith(' --help')) return whole;
     const scope = scopedCommands.has(verb) && !/ --(env|branch|pr)\b/.test(command) ? scopeFlags(given) : '';
     const file = scopedCommands.has(verb) && !/ --plan\b/.test(command) ? planFlag(given) : '';
     return `\`${command}${scope}${file}${/ --(sim|local|stack|state-dir)\b/.test(command) ? '' : targetFlags(given)}\``;
   });
+  return given.command ? flagged.replace('<command> --help', `${given.command} --help`) : flagged;
 }
+
+/** Names the installation in suggested commands that manage one. Otherwise they would act on the default installation. */
+export const withStack = (text: string, stack: string | undefined): string =>
+  text.replaceAll(/`(lockkeeper (?:setup|secrets|doctor)\b[^`]*)`/g, (whole, command: string) =>
+    stack === undefined || / --(stack|sim|help)\b/.test(command) ? whole : `\`${command} --stack ${quoted(stack)}\``,
+  );
 
 /** Also fills in the code's default hint. */
 export const problemWithFlags = (problem: Problem, given: HintFlags): Problem => ({

@@ -40,7 +40,7 @@ function explain(error: unknown): { message: string; hint: string } | undefined 
     };
   }
   if (/^Region (is missing|not accepted)/.test(error.message))
-    return { message: 'The AWS region is missing or invalid.', hint: 'Set AWS_REGION to the region where Lockkeeper is deployed.' };
+    return { message: 'The AWS region is missing or invalid.', hint: 'Set AWS_REGION to the installation’s region, such as us-east-1.' };
   if (refusedCredentials.has(name))
     return { message: `AWS rejected your credentials (${name}).`, hint: 'They may have expired. Log in again, for example with `aws sso login`.' };
   if (denied.test(name) || (statusOf(error) === 403 && name !== 'NotFound')) {

@@ -41,7 +41,11 @@ export async function outputsOf(name: string, environment: Environment): Promise
 }
 
 const stackNotFound = (name: string): LockkeeperError =>
-  new LockkeeperError({ code: 'STACK_UNKNOWN', message: `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.` });
+  new LockkeeperError({
+    code: 'STACK_UNKNOWN',
+    message: `CloudFormation stack ${JSON.stringify(name)} was not found in this account and region.`,
+    hint: 'Check --stack, AWS_PROFILE and AWS_REGION. To create the installation, run `lockkeeper setup`.',
+  });
 
 export function requireOutputs(name: string, outputs: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const missing = Object.keys(variableOfOutput).filter((output) => !outputs[output]);
