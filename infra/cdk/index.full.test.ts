@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { App, CliCredentialsStackSynthesizer, type IStackSynthesizer, Stack } from 'aws-cdk-lib';
-import { Match, Template } from 'aws-cdk-lib/assertions';
+import { Annotations, Match, Template } from 'aws-cdk-lib/assertions';
 import { type IVpc, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { afterAll, expect, it, vi } from 'vitest';
 import { renderTemplate } from '../../functions/cli/setup/deploy/package.ts';
@@ -68,6 +68,7 @@ it('applies every prop inside a stack of the user’s own', () => {
     Properties: { VpcConfig: { VpcId: ref('Vpc'), Subnets: [ref('PrivateSubnet1'), ref('PrivateSubnet2')] } },
   });
   template.hasResourceProperties('AWS::IAM::Policy', { Roles: [ref('PlanRole'), ref('ApplyRole')] });
+  Annotations.fromStack(stack).hasNoWarning('*', Match.stringLikeRegexp('isolated subnets'));
   expect(lockkeeper.toolJobConnections?.securityGroups).toHaveLength(1);
 });
 
@@ -79,4 +80,10 @@ it.each<[string, (stack: Stack) => Partial<LockkeeperProps>]>([
 ])('refuses an invalid prop: %s', (message, invalid) => {
   const stack = new Stack(createApp(), 'Platform');
   expect(() => new Lockkeeper(stack, 'Releases', { ...props, ...invalid(stack) })).toThrow(message);
+});
+
+it('warns about tool jobs in a VPC without a NAT gateway', () => {
+  const stack = new Stack(createApp(), 'Platform');
+  new Lockkeeper(stack, 'Releases', { ...props, toolJobs: { vpc: new Vpc(stack, 'Vpc', { natGateways: 0 }) as IVpc } });
+  expect(Annotations.fromStack(stack).findWarning('*', Match.stringLikeRegexp('isolated subnets'))).toHaveLength(1);
 });

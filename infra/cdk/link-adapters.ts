@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { Stage } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
+import type { BuildFailure, BuildOptions } from 'esbuild';
 import { bundleOptions } from '../bundle-options.ts';
 import { bundles } from '../constructs/entry-function.ts';
 
@@ -21,7 +22,7 @@ export function linkAdapters(scope: Construct, module: string): string {
   const outdir = resolve(Stage.of(scope)?.outdir ?? 'cdk.out', `lockkeeper-${scope.node.addr}`);
   const functions = readdirSync(join(unlinked, 'functions')).map((entry) => `functions/${entry}/index`);
   cpSync(bundles, join(outdir, 'functions'), { recursive: true });
-  loadEsbuild().buildSync({
+  build(module, {
     ...bundleOptions,
     logLevel: 'silent',
     // The ops must share the functions' copy of the kit, or their errors would not be recognized.
@@ -32,6 +33,16 @@ export function linkAdapters(scope: Construct, module: string): string {
   const { status, stderr } = spawnSync(process.execPath, [join(outdir, 'check.mjs')], { encoding: 'utf8' });
   if (status !== 0) throw new Error(`The adapters in ${module} cannot be loaded: ${stderr.trim().slice(-500)}`);
   return join(outdir, 'functions');
+}
+
+/** esbuild reports a missing export once per function, and locates it in Lockkeeper's own files. */
+function build(module: string, options: BuildOptions): void {
+  try {
+    loadEsbuild().buildSync(options);
+  } catch (error) {
+    const missingExport = (error as Partial<BuildFailure>).errors?.some(({ text }) => /^No matching export .* for import "adapters"$/.test(text));
+    throw missingExport ? new Error(`${module} must export \`adapters\`, an array of ops.`) : error;
+  }
 }
 
 function loadEsbuild(): typeof import('esbuild') {

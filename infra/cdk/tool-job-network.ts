@@ -1,4 +1,4 @@
-import { Aws, Validations } from 'aws-cdk-lib';
+import { Annotations, Aws, Validations } from 'aws-cdk-lib';
 import { Connections, type ISecurityGroup, type IVpc, SecurityGroup, type SubnetSelection } from 'aws-cdk-lib/aws-ec2';
 import { type IRole, Policy, PolicyStatement, Role } from 'aws-cdk-lib/aws-iam';
 import type { LockkeeperToolProjects } from '../constructs/tool-projects.ts';
@@ -16,6 +16,12 @@ export function placeToolJobs(tools: LockkeeperToolProjects, { vpc, subnets, sec
   const { subnetIds, hasPublic, isPendingLookup } = vpc.selectSubnets(subnets);
   if (!isPendingLookup && (hasPublic || subnetIds.length === 0))
     throw new Error('toolJobs needs private subnets with a NAT gateway. CodeBuild jobs get no public IP address.');
+  // Only a warning, because a transit gateway or VPC endpoints can provide the route.
+  if (vpc.isolatedSubnets.some(({ subnetId }) => subnetIds.includes(subnetId)))
+    Annotations.of(tools).addWarningV2(
+      'lockkeeper:isolatedSubnets',
+      'toolJobs uses isolated subnets. Jobs fail unless they can reach S3 and download their tools.',
+    );
   const groups = securityGroups.length > 0 ? [...securityGroups] : [new SecurityGroup(tools, 'SecurityGroup', { vpc, description: 'Lockkeeper tool jobs' })];
   const policy = networkPolicy(tools, subnetIds);
   for (const project of [tools.plan, tools.apply]) {

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,4 +40,6 @@ new LockkeeperStack(app, '${stack}', {
     });
   await run('tsc', '--strict', '--noEmit', '--skipLibCheck', '--module', 'nodenext', 'app.ts');
   await run('cdk', 'deploy', stack, '--app', 'node app.ts', '--require-approval', 'never', '--no-notices', '--method', 'direct');
+  writeFileSync(join(folder, 'adapters.ts'), 'export default [];');
+  await assert.rejects(promisify(execFile)(process.execPath, ['app.ts'], { cwd: folder, env }), /must export `adapters`/);
 }
