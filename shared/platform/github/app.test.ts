@@ -48,3 +48,7 @@ it('reports rejected requests and invalid responses', async () => {
   await expect(asking({}).app.describe()).rejects.toMatchObject({ code: 'PROVIDER_NOT_FOUND' });
   await expect(asking({ '/app': { slug: 7 } }).app.describe()).rejects.toMatchObject({ code: 'CODE_HOST' });
 });
+
+it('assumes TLS verification when insecure_ssl is absent', async () => {
+  expect(await asking({ '/app/hook/config': {} }).app.hook()).toEqual({ insecure_ssl: '0' });
+});

@@ -11,7 +11,7 @@ const hookResponse = z.object({
   url: z.string().optional(),
   content_type: z.string().optional(),
   secret: z.string().optional(),
-  insecure_ssl: z.coerce.string(),
+  insecure_ssl: z.coerce.string().default('0'),
 });
 const installationsResponse = z.array(
   z.object({
