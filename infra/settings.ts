@@ -7,15 +7,16 @@ export const repositoriesPattern = `^${repository}(\\s*,\\s*${repository})*$`;
 export const defaultStack = 'Lockkeeper';
 export const defaultSecretsPrefix = 'lockkeeper';
 
-const settings = {
+export const settingForms = {
   stack: { pattern: /^[A-Za-z][A-Za-z0-9-]{0,63}$/, form: 'up to 64 letters, digits and hyphens, starting with a letter' },
   secretsPrefix: { pattern: /^[A-Za-z0-9_-]{1,64}$/, form: 'up to 64 letters, digits, hyphens and underscores' },
+  githubOwner: { pattern: /^[\w.-]+$/, form: 'the name of one GitHub organization or user' },
   repositories: { pattern: new RegExp(repositoriesPattern), form: 'a list of owner/name, owner/*, numeric ids or *' },
 };
 
 /** @param label how the user named the setting. @throws LockkeeperError USAGE for a value that AWS or the allow-list would reject. */
-export function checkSetting(name: keyof typeof settings, value: unknown, label: string = name): string {
-  const { pattern, form } = settings[name];
+export function checkSetting(name: keyof typeof settingForms, value: unknown, label: string = name): string {
+  const { pattern, form } = settingForms[name];
   if (typeof value === 'string' && pattern.test(value)) return value;
   throw new LockkeeperError({ code: 'USAGE', message: `Invalid option ${label}=${String(value)}: use ${form}.` });
 }

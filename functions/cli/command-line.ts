@@ -112,8 +112,8 @@ const pullRequest = (text: string): number | false => text !== 'false' && (parse
 /** Converts a parser error to a one-sentence USAGE error with a spelling suggestion. */
 function usageError(error: CommanderError, argv: readonly string[], program: Command): LockkeeperError {
   // Commander's message would quote the secret.
-  if (error.code === 'commander.excessArguments' && findCommandName(argv) === 'secrets') {
-    const hint = 'Run `lockkeeper secrets list` or `lockkeeper secrets set <name>`. The value is read from a prompt or stdin.';
+  if (['commander.excessArguments', 'commander.unknownOption'].includes(error.code) && findCommandName(argv) === 'secrets') {
+    const hint = 'Run `lockkeeper secrets list` or `lockkeeper secrets set <name> [--replace]`. The value is read from a prompt or stdin.';
     return new LockkeeperError({ code: 'USAGE', message: 'Unexpected arguments for secrets.', hint });
   }
   if (error.code === 'commander.help') {
@@ -123,7 +123,11 @@ function usageError(error: CommanderError, argv: readonly string[], program: Com
       hint: 'Run `lockkeeper --help` to list the commands.',
     });
   }
-  const message = error.message.replace(/^error: /, '').replace(/\n[\s\S]*$/, '');
+  // The value of an unknown option may be a secret.
+  const message = error.message
+    .replace(/^error: /, '')
+    .replace(/^(unknown option '[^=]*)=.*/s, "$1'")
+    .replace(/\n[\s\S]*$/, '');
   const word = /unknown (?:option|command) '([^']*)'/.exec(message)?.[1];
   const command = program.commands.find((one) => one.name() === findCommandName(argv));
   const flags = [program, ...(command ? [command] : [])].flatMap((one) => one.options.map((option) => option.long ?? ''));

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
+import { painter } from '../../../shared/render/terminal/paint.ts';
 import { parseCommandLine } from '../command-line.ts';
 import { createSecretStore } from '../secrets/secret-store.ts';
 import { storePlanSecrets } from '../setup/plan-secrets.ts';
@@ -21,9 +22,9 @@ describe('secrets set', () => {
     return setSecret(memoryStore(secrets), session.input, session);
   }
 
-  it('stores piped text without its last newline, and replaces it only on request', async () => {
+  it('stores piped text without its byte order mark and last newline, and replaces it only on request', async () => {
     const secrets = {};
-    await set(secrets, { secretName: 'KEY', env: 'production' }, ' one\ntwo\r\n');
+    await set(secrets, { secretName: 'KEY', env: 'production' }, '\ufeff one\ntwo\r\n');
     await expect(set(secrets, { secretName: 'production/KEY' })).rejects.toMatchObject(withoutValue);
     expect(secrets).toEqual({ 'production/KEY': ' one\ntwo' });
     await set(secrets, { secretName: 'production/KEY', replace: true });
@@ -34,22 +35,41 @@ describe('secrets set', () => {
     await expect(set({}, { secretName, env: 'preview' })).rejects.toMatchObject(withoutValue);
   });
 
-  it('does not echo a value passed as an argument', () => {
-    expect(() => parseCommandLine(['secrets', 'set', 'KEY', 'canary'], '')).toThrow(expect.objectContaining(withoutValue));
+  it('does not echo a value passed as an argument [SEC-215]', () => {
+    for (const line of ['secrets set KEY canary', 'secrets set KEY --value=canary', 'secrets set KEY -canary', 'setup --token=canary\nmore'])
+      expect(() => parseCommandLine(line.split(' '), '')).toThrow(expect.objectContaining(withoutValue));
   });
 
   it('refuses binary input', async () => {
-    await expect(set({}, { secretName: 'KEY' }, Buffer.from([0xff]))).rejects.toThrow('UTF-8');
+    for (const bytes of [Buffer.from([0xff]), Buffer.from('canary', 'utf16le')]) await expect(set({}, { secretName: 'KEY' }, bytes)).rejects.toThrow('UTF-8');
   });
 });
 
-it('lists what the plans and the policy need, and hides Lockkeeper’s own secrets', async () => {
+function createRepository(): string {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-secrets-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const line = '{ id: web, adapter: vercel, op: env, environments: [production], values: { A: { secret: env://STRIPE }, B: { secret: ssm://b } } }';
   writeFileSync(join(cwd, 'release.plan.yaml'), `version: 1\nproviders: { vercel: { project: web } }\nchanges: [${line}]`);
   writeFileSync(join(cwd, 'lockkeeper.yaml'), 'version: 1\nenvironments: { production: { read_credentials: { VERCEL_TOKEN: READ } } }');
-  const session = testSession({}, { cwd });
+  return cwd;
+}
+
+const screen = { paint: painter(false), colour: false, width: 100 };
+
+it('points out a misspelled name and a value too short to mask', async () => {
+  const session = testSession({ secretName: 'production/STRIP' }, { cwd: createRepository(), stdin: () => Readable.from(['abc']) });
+  expect((await setSecret(memoryStore({}), session.input, session)).text(screen)).toMatch(/No plan.*production\/STRIPE/);
+  expect(session.notes).toEqual([expect.stringContaining('cannot be masked')]);
+});
+
+it('points out an environment without secrets, and keeps --stack in its suggestion', async () => {
+  const session = testSession({ env: 'prod', stack: 'Staging' }, { cwd: createRepository() });
+  expect((await listSecrets(memoryStore({}), session.input, session)).text(screen)).toContain('<NAME> --stack Staging`');
+  expect(session.notes).toEqual([expect.stringContaining('no secrets in prod')]);
+});
+
+it('lists what the plans and the policy need, and hides Lockkeeper’s own secrets', async () => {
+  const session = testSession({}, { cwd: createRepository() });
   const { document } = await listSecrets(memoryStore({ 'sealing-key': 'x', 'preview/OLD': 'x', 'production/STRIPE': 'x' }), session.input, session);
   expect(document['secrets']).toEqual([
     { name: 'preview/OLD', stored: true, needed: false },
@@ -81,6 +101,11 @@ describe('secrets during setup', () => {
     expect(secrets).toEqual({ 'preview/A': 'old', 'preview/B': 'old', 'preview/C': 'typed' });
     expect(prompt).toHaveBeenLastCalledWith(expect.stringContaining('preview/D'), { hidden: true });
     expect(finding).toMatchObject({ ok: false, says: 'not set: preview/D' });
+  });
+
+  it.each([{ yes: true }, { skipSecrets: true }])('asks for none with %j', async (input) => {
+    const session = testSession(input, { prompt: async () => 'typed', needed: new Map([['preview/A', undefined]]) });
+    expect(await storePlanSecrets(session, memoryStore({}))).toMatchObject({ says: 'not set: preview/A' });
   });
 
   it.each(['preview/KEY=canary', 'canary', 'sealing-key=VALUE', 'github-private-key=VALUE'])('refuses --secret-from %s', (pair) => {

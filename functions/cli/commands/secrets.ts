@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { buffer } from 'node:stream/consumers';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { didYouMean } from '../../../shared/errors/nearest.ts';
 import { withAwsErrors } from '../backends/remote/aws-problem.ts';
 import { awsClientSettings, outputsOf } from '../backends/remote/outputs.ts';
 import { prefixOf } from '../doctor/secrets.ts';
@@ -9,9 +10,10 @@ import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { Interrupted } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
+import { withStack } from '../output/next-command.ts';
 import { confirm, createPrompt } from '../output/prompt.ts';
 import { isPlanSecret, readNeededSecrets } from '../secrets/needed-secrets.ts';
-import { createSecretStore, type SecretStore } from '../secrets/secret-store.ts';
+import { createSecretStore, type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';
 import { selectStack } from '../setup/select-stack.ts';
 
 type SecretsInput = Input<never, 'secretName' | 'replace'>;
@@ -38,7 +40,7 @@ export async function listSecrets(store: SecretStore, input: SecretsInput, conte
     document: { secrets },
     text: ({ paint }) => {
       const rows = secrets.map((secret) => `${secret.stored ? paint('done', 'set    ') : paint('bad', 'missing')}  ${secret.name}\n`);
-      return `${rows.join('') || 'No secrets are stored.\n'}${hint}`;
+      return `${rows.join('') || 'No secrets are stored.\n'}${withStack(hint, input.stack)}`;
     },
   };
 }
@@ -53,25 +55,32 @@ export async function setSecret(store: SecretStore, input: SecretsInput, context
       throw new LockkeeperError({ code: 'USAGE', message: `${name} already exists and was not changed.`, hint: 'Add --replace to overwrite it.' });
     await store.update(name, value);
   }
-  return { exit: 0, document: { name, replaced }, text: () => `${replaced ? 'Replaced' : 'Stored'} ${name}. The next run uses it.\n` };
+  warnIfUnmaskable(context, name, value);
+  // The command also works outside a repository, so a missing plan is not reported.
+  const needed = readNeededSecrets({ plan: input.plan }, { ...context, reporter: { ...context.reporter, note: () => undefined } });
+  const use =
+    needed.size === 0 || needed.has(name) ? 'The next run that needs it uses it' : `No plan in this folder uses it${didYouMean(name, [...needed.keys()])}`;
+  return { exit: 0, document: { name, replaced }, text: () => `${replaced ? 'Replaced' : 'Stored'} ${name}. ${use}.\n` };
 }
 
 /** An invalid argument is not quoted, because it may contain the value. */
 function qualifiedName({ secretName = '', env }: SecretsInput, { environment }: Context): string {
   const name = secretName.includes('/') ? secretName : `${env ?? (environment['LOCKKEEPER_CTX_ENV'] || 'preview')}/${secretName}`;
   if (!isPlanSecret(name)) {
-    const message = 'Name the secret as NAME or <environment>/NAME, where NAME has only letters, digits and underscores.';
+    const message = 'Name the secret as NAME or <environment>/NAME, without the installation’s prefix. NAME has only letters, digits and underscores.';
     throw new LockkeeperError({ code: 'USAGE', message, hint: 'The value is read from a prompt or stdin. For GitHub and Slack, use `lockkeeper setup`.' });
   }
   if (env !== undefined && !name.startsWith(`${env}/`)) throw new LockkeeperError({ code: 'USAGE', message: `${name} conflicts with --env ${env}.` });
   return name;
 }
 
-/** Drops one trailing newline, which `echo` and editors add. */
+/** Drops a byte order mark and one trailing newline, which `echo` and editors add. */
 async function readPipedValue({ stdin, signal }: Context): Promise<string> {
   const bytes = stdin ? await buffer(stdin()) : Buffer.alloc(0);
   // Ctrl-C also stops the command that feeds the pipe, which may leave half a value.
   if (signal.aborted) throw new Interrupted(undefined, 'Nothing was stored.');
-  if (!isUtf8(bytes)) throw new LockkeeperError({ code: 'USAGE', message: 'The value is not UTF-8 text.', hint: 'Encode it first, for example with base64.' });
-  return bytes.toString().replace(/\r?\n$/, '');
+  // ASCII text in UTF-16 is valid UTF-8 with NUL bytes, which no header or environment variable can hold.
+  if (!isUtf8(bytes) || bytes.includes(0))
+    throw new LockkeeperError({ code: 'USAGE', message: 'The value is not UTF-8 text.', hint: 'Encode it first, for example with base64.' });
+  return new TextDecoder().decode(bytes).replace(/\r?\n$/, '');
 }

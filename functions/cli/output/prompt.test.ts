@@ -11,7 +11,7 @@ async function typeHidden(keys: string): Promise<object> {
   return { value: await value, shown: output.read(), rawMode: input.setRawMode.mock.calls.flat() };
 }
 
-it('reads a hidden value with line editing, and restores the terminal', async () => {
+it('reads a hidden value with line editing, and restores the terminal [SEC-214]', async () => {
   expect(await typeHidden('canaryx\x7f\r')).toEqual({ value: 'canary', shown: 'Token: \n', rawMode: [true, false] });
 });
 

@@ -39,7 +39,9 @@ export function readNeededSecrets({ plan, env }: Pick<Selector, 'plan' | 'env'>,
       return skip(problemOf(error).message);
     }
   });
-  return new Map(needed.filter(([name]) => env === undefined || name.startsWith(`${env}/`)));
+  const selected = needed.filter(([name]) => env === undefined || name.startsWith(`${env}/`));
+  if (selected.length === 0 && needed.length > 0) reporter.note(`The plans need no secrets in ${env}, only in other environments.`);
+  return new Map(selected);
 }
 
 /** Lists provider credentials, their read-only counterparts, and the `env://` secrets and store settings of lines and tool jobs. */

@@ -1,8 +1,10 @@
 import { CreateSecretCommand, GetSecretValueCommand, PutSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { exceptionName } from '../../../shared/platform/aws/aws-errors.ts';
+import { minSecretLength } from '../../../shared/redact/forms.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { secretNames } from '../doctor/aws-probes.ts';
+import type { Context } from '../model/context.ts';
 
 /** An installation's secrets, named without their prefix: `github-app`, `preview/VERCEL_TOKEN`. */
 export interface SecretStore {
@@ -21,7 +23,10 @@ const MAX_BYTES = 65_536;
 export function createSecretStore(client: SecretsManagerClient, prefix: string, redactor: Redactor): SecretStore {
   const checked = (name: string, value: string): string => {
     if (value.trim() === '' || Buffer.byteLength(value) > MAX_BYTES)
-      throw new LockkeeperError({ code: 'USAGE', message: `The value of ${name} must not be empty or larger than 64 KiB. Nothing was stored.` });
+      throw new LockkeeperError({
+        code: 'USAGE',
+        message: `The value of ${name} is ${value.trim() === '' ? 'empty' : 'larger than 64 KiB'}. Nothing was stored.`,
+      });
     redactor.register(value, name);
     return value;
   };
@@ -47,4 +52,8 @@ export function createSecretStore(client: SecretsManagerClient, prefix: string, 
       await client.send(new PutSecretValueCommand({ SecretId: `${prefix}/${name}`, SecretString: checked(name, value) })).catch(ignore(name));
     },
   };
+}
+
+export function warnIfUnmaskable({ reporter }: Pick<Context, 'reporter'>, name: string, value: string): void {
+  if (value.length < minSecretLength) reporter.note(`${name} is shorter than ${minSecretLength} characters and cannot be masked in output.`);
 }

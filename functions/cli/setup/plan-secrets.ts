@@ -1,6 +1,6 @@
 import { type Finding, failure, passed } from '../doctor/finding.ts';
 import { isPlanSecret } from '../secrets/needed-secrets.ts';
-import type { SecretStore } from '../secrets/secret-store.ts';
+import { type SecretStore, warnIfUnmaskable } from '../secrets/secret-store.ts';
 import type { SetupSession } from './session.ts';
 
 /** Stores the supplied secrets, asks for the others that the plans need, and reports what is still missing. Replaces none. */
@@ -12,8 +12,10 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
     if (stored.includes(name) && !supplied.has(name)) continue;
     const value = supplied.get(name) ?? (await askForSecret(session, name));
     if (!value) missing.push(name);
-    else if (await store.create(name, value)) reporter.note(`Stored ${name}.`);
-    else reporter.note(`Kept the stored ${name}. To change it, run \`lockkeeper secrets set ${name} --replace --stack ${stack}\`.`);
+    else if (await store.create(name, value)) {
+      reporter.note(`Stored ${name}.`);
+      warnIfUnmaskable(session, name, value);
+    } else reporter.note(`Kept the stored ${name}. To change it, run \`lockkeeper secrets set ${name} --replace --stack ${stack}\`.`);
   }
   const check = 'secrets of plans';
   if (missing.length > 0) return failure(check, `not set: ${missing.join(', ')}`, `Run \`lockkeeper secrets set <name> --stack ${stack}\` for each.`);
@@ -21,7 +23,7 @@ export async function storePlanSecrets(session: SetupSession, store: SecretStore
 }
 
 async function askForSecret({ prompt, input, needed, reporter }: SetupSession, name: string): Promise<string | undefined> {
-  if (!prompt || input.skipSecrets) return undefined;
+  if (!prompt || input.yes || input.skipSecrets) return undefined;
   if (needed.get(name)) reporter.note(`Create ${name} at ${needed.get(name)}`);
   return prompt(`Value of ${name} (hidden; Enter skips): `, { hidden: true });
 }

@@ -14,7 +14,7 @@ import { type Account, openAccount } from './deploy/account.ts';
 import { deploy } from './deploy/deploy.ts';
 import { readSetupPackage } from './deploy/package.ts';
 import { settingsOf } from './deploy/settings.ts';
-import { connectGithubApp } from './github/connect-app.ts';
+import { checkAppFlags, connectGithubApp } from './github/connect-app.ts';
 import { storePlanSecrets } from './plan-secrets.ts';
 import { type SetupSession, setupFailed, stopIfInterrupted } from './session.ts';
 import { connectSlack } from './slack.ts';
@@ -26,6 +26,7 @@ export interface SetupResult extends CommandResult {
 
 /** Deploys, connects GitHub and Slack, stores the plans' secrets and runs the checks of `doctor`. */
 export async function runSetup(session: SetupSession, settings: AwsClientSettings): Promise<SetupResult> {
+  checkAppFlags(session);
   let account: Account | undefined;
   try {
     account = await openAccount(session, settings);

@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { checkSetting, settingForms } from '../../../infra/settings.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
@@ -32,12 +33,25 @@ export function stopIfInterrupted({ signal }: Pick<Context, 'signal'>): void {
   if (signal.aborted) throw new Interrupted(undefined, resumeHint);
 }
 
-/** Asks for a value that its flag did not give. With `--yes` or without a terminal, takes the default. @throws LockkeeperError USAGE if there is none. */
-export async function ask({ prompt, input }: SetupSession, question: string, flag: string, byDefault: string | undefined): Promise<string> {
-  const typed = prompt && !(input.yes && byDefault) ? await prompt(`${question}${byDefault ? ` [${byDefault}]` : ''}: `) : '';
-  const value = typed || byDefault;
-  if (!value) throw new LockkeeperError({ code: 'USAGE', message: `${question}: no value was given.`, hint: `Pass it with ${flag}.` });
-  return value;
+const questions = {
+  repositories: { question: 'Repositories that may use Lockkeeper, comma-separated', flag: '--repositories' },
+  githubOwner: { question: 'GitHub account that will own the App', flag: '--github-owner' },
+};
+
+/**
+ * Returns a setting from its flag, or asks until the input is valid. With `--yes` or without a terminal, takes the default.
+ * @throws LockkeeperError USAGE if there is none.
+ */
+export async function ask({ prompt, input, reporter }: SetupSession, name: keyof typeof questions, byDefault: string | undefined): Promise<string> {
+  const { question, flag } = questions[name];
+  const given = input[name] ?? (input.yes || !prompt ? byDefault : undefined);
+  if (given !== undefined) return checkSetting(name, given, flag);
+  if (!prompt) throw new LockkeeperError({ code: 'USAGE', message: `${question}: no value was given.`, hint: `Pass it with ${flag}.` });
+  for (;;) {
+    const value = (await prompt(`${question}${byDefault ? ` [${byDefault}]` : ''}: `)) || (byDefault ?? '');
+    if (settingForms[name].pattern.test(value)) return value;
+    reporter.note(`Enter ${settingForms[name].form}.`);
+  }
 }
 
 const MAX_POLL_MS = 3_000;

@@ -106,3 +106,16 @@ it.each<[string, Partial<SetupInput>, StackDescription?]>([
   await expect(deploy(testSession({ ...create, ...input }), account, packaged)).rejects.toThrow(message);
   for (const write of [account.bucket.ensureExists, account.startDeployment, account.deleteStack]) expect(write).not.toHaveBeenCalled();
 });
+
+it('asks again after an empty or invalid list of repositories', async () => {
+  const typed = ['', 'acme', 'acme/api', 'n'];
+  const session = testSession({}, { prompt: async () => String(typed.shift()) });
+  await deploy(session, fakeAccount(), packaged);
+  expect(session.notes.join()).toMatch(/Enter a list.*Enter a list.*Repositories +acme\/api/s);
+});
+
+it.each([undefined, complete])('warns before deploying a concurrency above the quota (%#)', async (found) => {
+  const session = testSession({ ...create, dryRun: true, lineConcurrency: 900 });
+  await deploy(session, fakeAccount(found), packaged);
+  expect(session.notes.at(-1)).toContain('Lambda will throttle');
+});

@@ -8,7 +8,7 @@ import { confirm } from '../../output/prompt.ts';
 import { type SetupSession, setupFailed, stopIfInterrupted, waitFor } from '../session.ts';
 import type { Account } from './account.ts';
 import { type RenderedTemplate, renderTemplate, zipFunction } from './package.ts';
-import { initialSettings, type Settings, settingsOf, updatedSettings } from './settings.ts';
+import { initialSettings, type Settings, settingsOf, updatedSettings, warnAboutConcurrency } from './settings.ts';
 import { type Summary, summarize, summaryText } from './summary.ts';
 
 export interface Deployment {
@@ -38,6 +38,7 @@ export async function deploy(session: SetupSession, account: Account, packaged: 
   const action = current ? 'update' : 'create';
   const summary = summarize(template, session.needed.size);
   session.reporter.note(`\n${settingsText(session, account, settings, current)}\n\n${summaryText(summary)}\n`);
+  await warnAboutConcurrency(session, account.probes, settings);
   if (!(await isConfirmed(session))) return { action, summary };
 
   const templateUrl = await upload(session, account, packaged, template);

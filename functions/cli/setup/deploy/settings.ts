@@ -5,7 +5,7 @@ import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts'
 import { githubApiUrl } from '../../../../shared/platform/github/urls.ts';
 import { findRemote } from '../../checkout/remote.ts';
 import { buildQuotaFinding } from '../../doctor/build-quota.ts';
-import { fitConcurrency } from '../../doctor/concurrency.ts';
+import { concurrencyFinding, fitConcurrency } from '../../doctor/concurrency.ts';
 import type { Probes, StackDescription } from '../../doctor/probes.ts';
 import { prefixOf } from '../../doctor/secrets.ts';
 import { ask, type SetupSession } from '../session.ts';
@@ -40,14 +40,13 @@ export function updatedSettings(session: SetupSession, current: Settings): Setti
 export async function initialSettings(session: SetupSession, probes: Probes): Promise<Settings> {
   const limits = await checkQuotas(session, probes);
   const remote = await findRemote(session.cwd).catch(() => undefined);
-  const question = 'Repositories that may use Lockkeeper, comma-separated';
-  const repositories = session.input.repositories ?? (await ask(session, question, '--repositories', remote && `${remote.owner}/${remote.name}`));
+  const repositories = await ask(session, 'repositories', remote && `${remote.owner}/${remote.name}`);
   const name = session.stack.toLowerCase();
   return withFlags(session, {
     // A name such as `prod` alone would give the controller access to unrelated secrets under prod/.
     secretsPrefix: name.startsWith(defaultSecretsPrefix) ? name : `${defaultSecretsPrefix}-${name}`,
     githubApiUrl: session.environment['GITHUB_API_URL'] || GITHUB_API_URL,
-    parameters: { Repositories: checkSetting('repositories', repositories, '--repositories'), ...limits },
+    parameters: { Repositories: repositories, ...limits },
   });
 }
 
@@ -77,4 +76,11 @@ async function checkQuotas({ reporter }: SetupSession, probes: Probes): Promise<
     reporter.note(`Quota: the Lambda quota could not be read (${exceptionName(error)}). Using the default concurrency.`);
     return {};
   }
+}
+
+/** Warns if the concurrency flags exceed the Lambda quota. Doctor reports a quota that cannot be read. */
+export async function warnAboutConcurrency({ input, reporter }: SetupSession, probes: Probes, { parameters }: Settings): Promise<void> {
+  if (!input.controlConcurrency && !input.lineConcurrency) return;
+  const { says, remedy } = concurrencyFinding(await probes.concurrency().catch(() => Number.POSITIVE_INFINITY), parameters);
+  if (remedy) reporter.note(`Quota: ${says}.`);
 }

@@ -6,6 +6,7 @@ import { systemClock } from '../../../../shared/platform/clock.ts';
 import { appEvents, appPermissions } from '../../../../shared/platform/github/app-permissions.ts';
 import { githubSend } from '../../../../shared/platform/github/send.ts';
 import { Interrupted } from '../../model/interrupted.ts';
+import { runSetup } from '../run-setup.ts';
 import { memoryStore, testSession } from '../session.fixture.ts';
 import type { SetupInput, SetupSession } from '../session.ts';
 import { connectGithubApp, type GithubTarget } from './connect-app.ts';
@@ -39,7 +40,7 @@ function expectConnected(): void {
   expect(JSON.parse(secrets['github-app'] ?? '')).toEqual({ appId: '1204512', privateKey: expect.stringContaining('PRIVATE KEY') });
 }
 
-it('registers a private App from a manifest and prints no secret', async () => {
+it('registers a private App from a manifest and prints no secret [SEC-213]', async () => {
   const name = `"><b>Q&A's`;
   const printed = await connect({ githubAppName: name });
   expectConnected();
@@ -47,12 +48,12 @@ it('registers a private App from a manifest and prints no secret', async () => {
   expect(printed).not.toMatch(new RegExp(`PRIVATE KEY|${secrets['github-webhook']}`));
 });
 
-it('keeps a stored App unless told to replace it', async () => {
+it('keeps a stored App unless told to replace it [SEC-216]', async () => {
   secrets['github-app'] = JSON.stringify({ appId: '7', privateKey });
   const before = { ...secrets };
   expect(await connect({ githubAppId: 8 }, { supplied })).toContain('Kept the stored GitHub App 7');
   expect(secrets).toEqual(before);
-  await connect({ replaceGithubApp: true }, {}, { repositories: 'acme/*, other/api' });
+  expect(await connect({ replaceGithubApp: true }, {}, { repositories: 'acme/*, other/api' })).toContain('leave out --replace-github-app');
   expectConnected();
   expect(manifests()).toMatchObject([{ public: true }]);
 });
@@ -67,7 +68,7 @@ it('refuses a public App when every repository is allowed', async () => {
   await expect(connect({}, {}, { repositories: 'acme/a,other/b,*' })).rejects.toThrow('every repository');
 });
 
-it('ignores callbacks without the right state, and stops listening on Ctrl-C', async () => {
+it('ignores callbacks without the right state, and stops listening on Ctrl-C [SEC-210]', async () => {
   const [stop, link] = [new AbortController(), Promise.withResolvers<string>()];
   const connecting = connect({}, { signal: stop.signal, open: (_purpose, url) => link.resolve(url) });
   const url = await link.promise;
@@ -111,4 +112,15 @@ it('does not redirect the webhook of an App that serves another installation', a
   sim.control.edit('github.hook', { url: 'https://other.example.test/hook' });
   await expect(connect({ githubAppId: 1204512 }, { supplied })).rejects.toThrow('other.example.test');
   expect(sim.writes()).toEqual([]);
+});
+
+it.each<[string, Partial<SetupInput>]>([
+  ['--github-owner', { githubOwner: 'acme/api' }],
+  ['--github-app-name', { githubAppName: 'a'.repeat(35) }],
+  ['PEM', { githubAppId: 7 }],
+])('refuses an invalid %s before the first request to AWS', async (message, input) => {
+  const session = testSession(input, { supplied: new Map([['github-private-key', './app.pem']]) });
+  const aws = { endpoint: sim.urls.github, region: 'us-east-1', credentials: { accessKeyId: 'test', secretAccessKey: 'test' } };
+  await expect(runSetup(session, aws)).rejects.toThrow(message);
+  expect(sim.requests()).toEqual([]);
 });

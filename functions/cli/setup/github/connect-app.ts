@@ -1,4 +1,5 @@
-import { problemOf } from '../../../../shared/errors/error.ts';
+import { checkSetting } from '../../../../infra/settings.ts';
+import { LockkeeperError, problemOf } from '../../../../shared/errors/error.ts';
 import { githubApp } from '../../../../shared/platform/github/app.ts';
 import type { AppKey } from '../../../../shared/platform/github/as-app.ts';
 import { configureWebhook, convertManifest, type RegisteredApp, readInstallUrl } from '../../../../shared/platform/github/registration.ts';
@@ -38,6 +39,8 @@ export async function connectGithubApp(session: SetupSession, target: GithubTarg
     return waitForInstallation(session, target, key);
   }
   const app = await registerApp(session, target, stored);
+  if (stored !== undefined && !session.input.sim)
+    session.reporter.note('Replaced the GitHub App. Delete the old one on GitHub. To resume, leave out --replace-github-app, which would register another.');
   session.reporter.note(`Stored the App’s private key and webhook secret. Install the App in your repositories:\n  ${app.installUrl}`);
   return waitForInstallation(session, target, app.key);
 }
@@ -52,10 +55,27 @@ async function keepApp({ reporter, redactor }: SetupSession, target: GithubTarge
   return key;
 }
 
-async function importApp({ input, supplied, reporter }: SetupSession, target: GithubTarget): Promise<AppKey | undefined> {
+/** Finds invalid App flags before anything is deployed. @throws LockkeeperError USAGE */
+export function checkAppFlags(session: SetupSession): void {
+  const { githubOwner, githubAppName } = session.input;
+  if (githubOwner !== undefined) checkSetting('githubOwner', githubOwner, '--github-owner');
+  if (githubAppName !== undefined && (!githubAppName.trim() || githubAppName.length > MAX_NAME_LENGTH))
+    throw new LockkeeperError({ code: 'USAGE', message: `--github-app-name must have 1 to ${MAX_NAME_LENGTH} characters.` });
+  parseSuppliedKey(session);
+}
+
+function parseSuppliedKey({ input, supplied }: SetupSession): AppKey | undefined {
   if (input.githubAppId === undefined) return undefined;
   const key = parseAppKey(JSON.stringify({ appId: String(input.githubAppId), privateKey: supplied.get(githubKeyInput) }));
-  if (typeof key === 'string') throw setupFailed(`The GitHub App was not stored: ${key}.`);
+  if (typeof key !== 'string') return key;
+  const hint = `The variable for ${githubKeyInput} must hold the contents of the .pem file.`;
+  throw new LockkeeperError({ code: 'USAGE', message: `The GitHub App was not stored: ${key}.`, hint });
+}
+
+async function importApp(session: SetupSession, target: GithubTarget): Promise<AppKey | undefined> {
+  const { input, reporter } = session;
+  const key = parseSuppliedKey(session);
+  if (!key) return undefined;
   const { url } = await githubApp(key, target.send).hook();
   if (url && url !== target.webhookUrl && !input.replaceGithubApp)
     throw setupFailed(`GitHub App ${key.appId} already has the webhook URL ${url}.`, replaceHint);
@@ -70,7 +90,7 @@ async function registerApp(session: SetupSession, target: GithubTarget, previous
   const { store, site, webhookUrl } = target;
   const entries = entriesOf(target.repositories.toLowerCase());
   const owners = entries.flatMap((entry) => entry.split('/').slice(0, -1));
-  const owner = input.githubOwner ?? (await ask(session, 'GitHub account that will own the App', '--github-owner', owners[0]));
+  const owner = await ask(session, 'githubOwner', owners[0]);
   const name = input.githubAppName ?? `${session.stack}-${owner}`.toLowerCase().slice(0, MAX_NAME_LENGTH);
   const isPublic = owners.some((other) => other !== owner.toLowerCase());
   // With `*`, anyone could install a public App and use the installation's secrets.

@@ -61,7 +61,9 @@ interface Ministack {
 function startMinistack(port: string, { PATH, HOME }: Context['environment']): Ministack {
   const folder = mkdtempSync(join(tmpdir(), 'lockkeeper-ministack-'));
   const network = { BIND_HOST: '127.0.0.1', MINISTACK_HOST: '127.0.0.1', GATEWAY_PORT: port, AWS_EC2_METADATA_DISABLED: 'true' };
-  const env = { ...network, HOME, TMPDIR: folder, LAMBDA_EXECUTOR: 'local', PATH: [dirname(process.execPath), PATH].join(delimiter) };
+  // These two listeners ignore BIND_HOST and would accept connections on every interface.
+  const listeners = { SFTP_ENABLED: '0', IOT_MTLS_ENABLED: '0' };
+  const env = { ...network, ...listeners, HOME, TMPDIR: folder, LAMBDA_EXECUTOR: 'local', PATH: [dirname(process.execPath), PATH].join(delimiter) };
   // Its own process group, so that the function workers stop with it.
   const child = spawn('ministack', { cwd: folder, env, detached: true, stdio: 'ignore' });
   const ministack: Ministack = {
@@ -70,7 +72,9 @@ function startMinistack(port: string, { PATH, HOME }: Context['environment']): M
       rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
     },
   };
-  child.on('error', ({ message }) => Object.assign(ministack, { failure: message }));
+  child.on('error', ({ code, message }: NodeJS.ErrnoException) =>
+    Object.assign(ministack, { failure: code === 'ENOENT' ? 'the command was not found.' : message }),
+  );
   child.on('exit', (code, signal) => Object.assign(ministack, { failure: `it exited with ${code ?? signal}` }));
   return ministack;
 }

@@ -50,11 +50,13 @@ export async function runTrial(input: SetupInput, context: Context): Promise<Com
       const session = trialSession(input, context, sim, endpoint);
       const result = await runSetup(session, { endpoint, region, credentials });
       if (!result.outputs || result.problem) return result;
-      context.reporter.note(`Opening a pull request with this plan:\n\n${plan}`);
+      // Doctor's notes are left out, because their advice does not apply to an emulator.
+      context.reporter.note(`All checks passed. Opening a pull request with this plan:\n\n${plan}`);
       const receipt = await releasePullRequest(session, sim, result.outputs, plan);
       if (receipt.status !== 'complete') throw setupFailed(`The sample run ended as ${receipt.status}. ${receipt.problem?.message ?? ''}`);
-      const next = 'That is the receipt of the simulated pull request. To install in your AWS account, run `lockkeeper setup`.\n';
-      return { exit: 0, document: { ...result.document, receipt }, text: (screen) => [result.text(screen), renderTerminal(receipt, screen), next].join('\n') };
+      const next =
+        'That is the receipt of the simulated pull request.\nTo install in your AWS account, run `lockkeeper setup` in your repository.\nIn a checkout of Lockkeeper, `npm link` puts that command on your path.\n';
+      return { exit: 0, document: { ...result.document, receipt }, text: (screen) => `${renderTerminal(receipt, screen)}\n${next}` };
     } finally {
       await sim.stop();
     }
