@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { copyBuild, removeUnusedCopies } from './build-copies.ts';
 import { type BundleResult, bundle } from './bundle.ts';
+import { thirdPartyNotices } from './notices.ts';
 import { synthesizeSetupPackage } from './setup-package.ts';
 
 const root = join(import.meta.dirname, '..');
 
 /**
- * Builds `dist/`: the function bundles, the CLI, and the template for `setup`. Builds in a temporary directory and renames it,
+ * Builds `dist/`: the function bundles, the CLI, license notices and the template for `setup`. Builds in a temporary directory and renames it,
  * so a concurrent command never sees a partial build.
  * @throws Error if `strict` is set and an entry point has no handler.
  */
@@ -19,6 +20,7 @@ export async function buildAll({ strict }: { readonly strict: boolean }): Promis
     if (strict && bundled.missing.length > 0) throw new Error(`These entry points have no handler: ${bundled.missing.join(', ')}`);
     mkdirSync(staging, { recursive: true });
     if (bundled.missing.length === 0) writeFileSync(join(staging, 'setup.json'), JSON.stringify(synthesizeSetupPackage(join(staging, 'functions'))));
+    writeFileSync(join(staging, 'THIRD-PARTY-NOTICES.txt'), thirdPartyNotices(root));
     copyBuild(root, staging);
     replaceDirectory(staging, join(root, 'dist'));
     removeUnusedCopies(root);

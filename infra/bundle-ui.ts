@@ -10,6 +10,8 @@ export async function bundleUi(outdir: string): Promise<void> {
     bundle: true,
     minify: true,
     format: 'esm',
+    sourcemap: 'external',
+    sourcesContent: false,
     outdir,
   });
 }

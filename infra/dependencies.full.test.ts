@@ -1,4 +1,5 @@
 /** `npm audit --omit=dev` must see every package that ships, although most of them ship inside a bundle. */
+
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bundle } from './bundle.ts';
+import { thirdPartyNotices } from './notices.ts';
 
 const root = join(import.meta.dirname, '..');
 const text = (file: string): string => readFileSync(file, 'utf8');
@@ -17,11 +19,16 @@ const outdir = mkdtempSync(join(tmpdir(), 'lockkeeper-dependencies-'));
 const shipped = new Set<string>();
 /** Packages that the MCP SDK compiles into its own files. Its source maps name them by their place in its workspace. */
 const vendored = new Set<string>();
+/** Lock file keys for other code that a library has compiled into its own files. */
+const inlined: Readonly<Record<string, string>> = {
+  'node_modules/@modelcontextprotocol/core-internal/': 'node_modules/@modelcontextprotocol/server',
+  'node_modules/@dagrejs/dagre/node_modules/@dagrejs/graphlib/': 'node_modules/@dagrejs/graphlib',
+};
 
 beforeAll(async () => {
   await bundle(root, outdir, 'silent');
   const entryPoints = globSync(join(outdir, '**/*.mjs'));
-  const contained = entryPoints.flatMap((file) => (JSON.parse(text(`${file}.map`)) as { sources: string[] }).sources);
+  const contained = globSync(join(outdir, '**/*.map')).flatMap((file) => (JSON.parse(text(file)) as { sources: string[] }).sources);
   const { metafile } = await build({ entryPoints, outdir: 'unused', write: false, metafile: true, format: 'esm', logLevel: 'silent' });
   const imported = Object.values(metafile.outputs).flatMap(({ imports }) => imports.filter(({ path }) => !isBuiltin(path) && !path.startsWith('.')));
   const resolved = entryPoints.flatMap((file) => [...text(file).matchAll(/import\.meta\.resolve\("([\w@][^"]*)"\)/g)].map(([, path]) => ({ path })));
@@ -29,7 +36,7 @@ beforeAll(async () => {
     const [key] = /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path) ?? [];
     const [, copy] = /\/\.pnpm\/(@?[^@]+)@/.exec(path) ?? [];
     if (copy) vendored.add(copy);
-    else if (key) shipped.add(key.slice(0, -1).replace('@modelcontextprotocol/core-internal', '@modelcontextprotocol/server'));
+    else if (key) shipped.add(inlined[key] ?? key.slice(0, -1));
   }
 });
 afterAll(() => rmSync(outdir, { recursive: true, force: true }));
@@ -42,6 +49,12 @@ test('every package that a bundle contains or imports is a production dependency
 test('the manual names every vendored package, because npm audit cannot see them', () => {
   const manual = text(join(root, 'docs/guides/install.md'));
   expect([...vendored].filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);
+});
+
+test('every package that ships has a license notice', () => {
+  const notices = thirdPartyNotices(root);
+  expect([...shipped].filter((key) => !notices.includes(`\n${key.split('node_modules/').at(-1)} `))).toEqual([]);
+  for (const name of ['preact', '@dagrejs/graphlib']) expect(notices).toContain(text(join(root, 'node_modules', name, 'LICENSE')).trim());
 });
 
 test('every production dependency is used by a bundle', () => {
