@@ -3,6 +3,7 @@ import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { validateStoredReport } from '../../../shared/render/text/validate-report.ts';
+import { readReceiptKey } from '../../../shared/store/ledger/head.ts';
 import { type Chain, verifyChain } from '../../../shared/store/receipts/verify-chain.ts';
 import { findRun } from '../../../shared/store/runs/find-run.ts';
 import type { LocatedScope } from '../checkout/release.ts';
@@ -32,8 +33,8 @@ export async function receiptOfRun({ store, repository, run, flags }: View): Pro
 }
 
 /** The latest receipt of the scope, with its chain verified. @throws LockkeeperError NOT_FOUND; RECEIPT_CORRUPT, RECEIPT_VERSION. */
-export async function latestReceipt(store: Store, { environment, scope, path }: LocatedScope, flags: HintFlags): Promise<CommandResult> {
-  const chain = await verifyChain(store.objects, path);
+export async function latestReceipt(store: Store, { environment, scope, key, path }: LocatedScope, flags: HintFlags): Promise<CommandResult> {
+  const chain = await verifyChain(store.objects, path, await readReceiptKey(store.table, key));
   if (!chain) {
     const message = `No receipt found: nothing has been applied in ${environment}, scope ${scope}.`;
     throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'To see the report of a plan run, use `lockkeeper receipt <run>`.' });

@@ -48,6 +48,12 @@ export async function readHead(table: Table, scope: string): Promise<Head | unde
   return item && headOf(item);
 }
 
+/** Reads only the head's receipt key, so that receipts can be inspected even if the head is damaged. */
+export async function readReceiptKey(table: Table, scope: string): Promise<string | undefined> {
+  const key = (await table.get(headKey(scope)))?.['receipt'];
+  return typeof key === 'string' ? key : undefined;
+}
+
 /** Creates the scope's head if it is missing, which also adds the scope to the repository's index. Requires the lease. */
 export async function ensureHead(writer: Writer, at: ScopeAddress, tenure: Tenure): Promise<Head> {
   const scope = scopeKey(at);

@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
 import { type MemoryObjects, memoryObjects } from '../../../test/support/ports/memory-objects.ts';
-import { digestOf, latestKey } from './chain.ts';
+import { digestOf, latestKey, receiptKey } from './chain.ts';
 import { verifyChain } from './verify-chain.ts';
 
 const path = 'repo/main/preview/pr-1';
-const receipt = (run: string, previous: string | null) => JSON.stringify({ format: 1, run, fence: 1, ledger: [], history: [], previous });
+const receipt = (run: string, previous?: string | null) => JSON.stringify({ format: 1, run, round: 1, fence: 1, ledger: [], history: [], previous });
 
 /** A bucket with these versions of the newest receipt, oldest first. */
 function bucket(...bodies: readonly string[]): MemoryObjects {
   const memory = memoryObjects();
   for (const body of bodies) memory.plant(latestKey(path), body);
+  for (const run of ['a', 'b', 'c']) memory.plant(receiptKey(path, run, 1), receipt(run));
   return memory;
 }
 
@@ -30,6 +31,17 @@ test('a removed version is detected [SEC-115]', async () => {
   expect((await verifyChain(bucket(first, receipt('c', digestOf(second))).objects, path))?.broken).toBe(
     'the receipt of run c does not match the digest of the previous receipt',
   );
+});
+
+test('a newest version that was edited, added or removed is detected [SEC-190]', async () => {
+  const faultOf = async (...bodies: string[]) => (await verifyChain(bucket(...bodies).objects, path, receiptKey(path, 'b', 1)))?.broken;
+  expect(await faultOf(first, second.replace('"fence":1', '"fence":2'))).toContain('no matching copy');
+  expect(await faultOf(first, second, receipt('added', digestOf(second)))).toContain('no matching copy');
+  expect(await faultOf(first)).toContain('does not include the latest recorded receipt');
+});
+
+test('a head that lags behind the chain is no fault', async () => {
+  expect(await verifyChain(bucket(first, second).objects, path, receiptKey(path, 'a', 1))).not.toHaveProperty('broken');
 });
 
 test('a missing first receipt is detected', async () => {

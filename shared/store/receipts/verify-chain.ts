@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { problemOf } from '../../errors/error.ts';
 import type { Objects } from '../../ports/objects.ts';
 import { inBatches } from '../../table/in-batches.ts';
-import { digestOf, latestKey, parseReceipt, tryParseReceipt } from './chain.ts';
+import { digestOf, latestKey, parseReceipt, receiptKey, tryParseReceipt } from './chain.ts';
 import type { LatestReceipt } from './receipt.ts';
 
 /** The result of verifying a scope's receipts. `broken` describes the fault, if any. */
@@ -13,14 +14,15 @@ export interface Chain {
 
 /**
  * Checks every version of `latest.json` against the digest in its successor (P5). Undefined if the scope has no receipt.
+ * @param recorded see {@link findEndFault}.
  * @throws LockkeeperError RECEIPT_CORRUPT or RECEIPT_VERSION if the newest version cannot be parsed.
  */
-export async function verifyChain(objects: Objects, path: string): Promise<Chain | undefined> {
+export async function verifyChain(objects: Objects, path: string, recorded?: string): Promise<Chain | undefined> {
   const bodies = await readChain(objects, path);
   const [newest] = bodies;
   if (newest === undefined) return undefined;
   const latest = parseReceipt(newest);
-  const broken = findChainFault(bodies);
+  const broken = findChainFault(bodies) ?? (await findEndFault(objects, path, bodies, recorded));
   return { latest, links: bodies.length, ...(broken === undefined ? {} : { broken }) };
 }
 
@@ -47,6 +49,30 @@ export function findChainFault(bodies: readonly (string | undefined)[]): string 
   }
   const first = after?.receipt;
   return first && first.previous !== null ? `the receipt of run ${first.run} links to a missing receipt` : undefined;
+}
+
+/**
+ * No successor holds the digest of the newest version, so it is compared with its run's write-once receipt.
+ * @param recorded the receipt key in the scope's head, which reveals a chain that was cut short. Read it before the chain: it is written after it.
+ */
+export async function findEndFault(objects: Objects, path: string, bodies: readonly (string | undefined)[], recorded?: string): Promise<string | undefined> {
+  const keyOf = ({ run, round }: LatestReceipt): string => receiptKey(path, run, round);
+  const mayBeRecorded = (body = ''): boolean => {
+    const receipt = tryParseReceipt(body);
+    return receipt === undefined || keyOf(receipt) === recorded;
+  };
+  if (recorded !== undefined && !bodies.some(mayBeRecorded)) return `it does not include the latest recorded receipt, ${recorded}`;
+  const newest = parseReceipt(bodies[0] ?? '');
+  const key = keyOf(newest);
+  return isCopy(newest, (await objects.get(key))?.body ?? '') ? undefined : `the newest receipt has no matching copy at ${key}`;
+}
+
+function isCopy({ previous: _previous, ...receipt }: LatestReceipt, body: string): boolean {
+  try {
+    return isDeepStrictEqual(receipt, JSON.parse(body));
+  } catch {
+    return false;
+  }
 }
 
 function thrownBy(body: string): unknown {

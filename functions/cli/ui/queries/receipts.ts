@@ -1,12 +1,13 @@
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { outcomeOf } from '../../../../shared/render/text/outcome.ts';
 import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
+import { readReceiptKey } from '../../../../shared/store/ledger/head.ts';
 import { digestOf, tryParseReceipt } from '../../../../shared/store/receipts/chain.ts';
 import type { Receipt } from '../../../../shared/store/receipts/receipt.ts';
-import { findChainFault, readChain } from '../../../../shared/store/receipts/verify-chain.ts';
+import { findChainFault, findEndFault, readChain } from '../../../../shared/store/receipts/verify-chain.ts';
 import { readRun } from '../../../../shared/store/runs/run-store.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
-import { scopePath } from '../../../../shared/table/keys.ts';
+import { scopeKey, scopePath } from '../../../../shared/table/keys.ts';
 import type { State } from '../../backends/backend.ts';
 import type { Place, ReceiptsView, ReceiptView } from '../views.ts';
 import { placeOf } from './display.ts';
@@ -14,8 +15,11 @@ import { resourceHistories } from './resource-history.ts';
 
 /** Verifies a scope's chain, and lists what the same bytes record. @throws LockkeeperError NOT_FOUND, RECEIPT_CORRUPT */
 export async function receiptsView(state: State, place: Omit<Place, 'title'>): Promise<ReceiptsView> {
-  const bodies = await readChain(state.store.objects, scopePath({ ...place, repository: state.repository.id }));
-  if (bodies.length === 0) {
+  const { table, objects } = state.store;
+  const address = { ...place, repository: state.repository.id };
+  const recorded = await readReceiptKey(table, scopeKey(address));
+  const bodies = await readChain(objects, scopePath(address));
+  if (bodies.length === 0 && recorded === undefined) {
     const message = `Nothing has been applied in ${place.environment}, scope ${place.scope}.`;
     throw new LockkeeperError({ code: 'NOT_FOUND', message, hint: 'Choose another scope.' });
   }
@@ -26,7 +30,7 @@ export async function receiptsView(state: State, place: Omit<Place, 'title'>): P
   return {
     ...placeOf(place),
     links: bodies.length,
-    broken: findChainFault(bodies),
+    broken: findChainFault(bodies) ?? (await findEndFault(objects, scopePath(address), bodies, recorded)),
     receipts: await inBatches(readable, (receipt) => receiptView(state, receipt)),
     resources: resourceHistories(readable),
   };
