@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { inStack } from '../../../../shared/engine/stacks/effects.ts';
 import { type Entry, isIntent } from '../../../../shared/model/ledger/entry.ts';
 import type { LineReport } from '../../../../shared/model/run/report.ts';
 import { changeTypeOf } from '../../../../shared/render/text/planned-changes.ts';
@@ -20,7 +21,11 @@ export function resourceHistories(receipts: readonly Receipt[]): ResourceHistory
   let before: Snapshot = new Map();
   for (const [index, receipt] of receipts.entries()) {
     const after = snapshotOf(receipt);
-    const changes = new Map([...ledgerChanges(before, after, receipt), ...receipt.lines.flatMap((line) => reportedChanges(line, receipt))]);
+    const changes = new Map([
+      ...ledgerChanges(before, after, receipt),
+      ...partialStackChanges(receipt),
+      ...receipt.lines.flatMap((line) => reportedChanges(line, receipt)),
+    ]);
     for (const [id, { line, label, ...event }] of changes)
       histories.set(id, { id, line, label, events: [{ ...event, receipt: index }, ...(histories.get(id)?.events ?? [])] });
     before = after;
@@ -42,6 +47,18 @@ function reportedChanges({ id: line, status, changes }: LineReport, { notUndone 
       const badge: Badge = isUndone ? { text: `${type}, rolled back`, tone: 'neutral' } : { text: type, tone: changeTone(type) };
       return [resourceId(line, change.key), { line, label: change.label, badge, fields: change.fields.map(fieldView) }];
     });
+}
+
+/** A stack that fails partway reports no changes, but its `done` note lists the addresses that it finished. */
+function partialStackChanges({ lines, ledger }: Receipt): Change[] {
+  const badge: Badge = { text: 'changed in a failed run', tone: 'warn' };
+  return lines.flatMap(({ id: line, notes: { done } = {} }) => {
+    const entry = done && ledger.find((one) => one.line === line)?.entries.find(({ stack }) => stack);
+    if (!entry) return [];
+    // A quoted instance key can contain the separator.
+    const addresses = done.replace(/ and \d+ more$/, '').match(/(?:"(?:\\.|[^"\\])*"|[^,])+/g) ?? [];
+    return addresses.map((address) => address.trim()).map((label): Change => [resourceId(line, inStack(entry.key, label)), { line, label, badge, fields: [] }]);
+  });
 }
 
 function ledgerChanges(before: Snapshot, after: Snapshot, receipt: Receipt): Change[] {
