@@ -18,7 +18,7 @@ export const inspectionCommands = {
     group,
     summary: 'Serve the web console on this machine',
     details: 'Shows runs, approvals, drift and receipts with your own permissions.',
-    arguments: [{ field: 'driftFile', usage: '[file]', help: 'drift document or stream to open' }],
+    arguments: [{ field: 'driftFile', usage: '[file]', help: 'drift document or stream to open, or - for stdin' }],
     options: [flag('--port <number>', 'port on 127.0.0.1 (default: a free one)').argParser(parsePositiveInteger)],
     examples: ['--sim', '--stack Lockkeeper', 'drift.json'],
     access: 'read',

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { checkTarget } from '../backends/check-target.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
-import { readDriftFile } from '../ui/queries/drift-file.ts';
+import { openDriftInput } from '../ui/drift-input.ts';
 import { createRoutes } from '../ui/routes.ts';
 import { startUiServer } from '../ui/server.ts';
 import type { CommandContext } from './command.ts';
@@ -14,9 +14,9 @@ import { decideCommand } from './decide.ts';
 /** Serves the web console until the context's signal aborts. @throws LockkeeperError if the state, the drift file or the port cannot be opened. */
 export async function uiCommand(input: Input<never, 'port' | 'driftFile'>, context: CommandContext): Promise<CommandResult> {
   const { backend, cwd, redactor, signal } = context;
-  const file = input.driftFile === undefined ? undefined : resolve(cwd, input.driftFile);
+  const file = input.driftFile === undefined ? undefined : await openDriftInput(input.driftFile, context);
   // Fail in the terminal rather than in the browser. A drift file needs no repository.
-  await (file === undefined ? backend.read(async () => undefined) : readDriftFile(file));
+  if (file === undefined) await backend.read(async () => undefined);
   const routes = createRoutes({
     read: backend.read,
     async decide(verdict, digest) {

@@ -26,3 +26,19 @@ export function directEdges(lines: readonly GraphNode[]): [from: string, to: str
     return needs.filter((need) => needsOf.has(need) && !implied.has(need)).map((need): [string, string] => [need, line]);
   });
 }
+
+/** Groups lines by the length of their longest chain of dependencies, starting with those that have none. */
+export function groupByDepth<T extends GraphNode>(lines: readonly T[]): T[][] {
+  const needsOf = new Map(lines.map(({ line, needs }) => [line, needs]));
+  const depths = new Map<string, number>();
+  function depthOf(line: string): number {
+    const needs = needsOf.get(line);
+    if (needs && !depths.has(line)) {
+      // Set first, so that a cycle in damaged data ends.
+      depths.set(line, 0);
+      depths.set(line, 1 + Math.max(0, ...needs.map(depthOf)));
+    }
+    return depths.get(line) ?? 0;
+  }
+  return [...Map.groupBy(lines, ({ line }) => depthOf(line))].sort(([a], [b]) => a - b).map(([, group]) => group);
+}

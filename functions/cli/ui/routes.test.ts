@@ -4,7 +4,7 @@ import { failedRead, readDocument } from '../../../shared/drift/format/read-docu
 import { driftLine, driftStart, encodeDriftLine } from '../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import { approvalRequestOf, type Run } from '../../../shared/model/run/run.ts';
-import { latestKey } from '../../../shared/store/receipts/chain.ts';
+import { latestKey, parseReceipt } from '../../../shared/store/receipts/chain.ts';
 import { scopePath } from '../../../shared/table/keys.ts';
 import { answer, runAwaitingApproval } from '../../../test/support/harness/approvals.ts';
 import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
@@ -12,6 +12,7 @@ import { fire, hour, released, scanned } from '../../../test/support/harness/sca
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { UiClient } from '../../../test/support/ui/client.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
+import { resourceHistories } from './queries/resource-history.ts';
 
 let harness: Harness;
 let ui: UiClient;
@@ -66,7 +67,7 @@ describe('an approval', () => {
     const run = await runAwaitingApproval(harness, [stackLine('net', { a: '1', b: '2', c: 'new:2' })], 'two');
     const { get } = await serveUi(harness);
     const view = await get('approval', digestOf(run));
-    expect(view.changes.map(({ label }) => label).filter((label) => label.startsWith('thing.'))).toEqual(['thing.z', 'thing.c', 'thing.b', 'thing.a']);
+    expect(view.changes.map(({ label }) => label)).toEqual(['thing.z', 'thing.c', 'thing.b', 'thing.a']);
     expect(view).toMatchObject({ destructive: 2, hasToolDiff: true });
     await expect(get('tool-diff', digestOf(run))).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
@@ -116,6 +117,31 @@ describe('receipts', () => {
       ['b', 2, undefined],
     ]);
     expect(receipts.at(-1)?.approvers).toEqual(['kim (unverified, self)']);
+  });
+
+  test('include what a stack changed before it failed', async () => {
+    const stacks = createStackHarness();
+    await stacks.harness.release(7, 'one', [stackLine('net', { a: '1', b: '1', c: '1' })]);
+    stacks.breaksAfter = 2;
+    await stacks.harness.release(7, 'two', [stackLine('net', { a: '2', b: '2', c: '2' })]);
+    const bodies = stacks.harness.bucket.bodies(latestKey(scopePath({ ...preview, repository: repository.id })));
+    const resources = resourceHistories(bodies.map((body) => parseReceipt(body.replaceAll('thing.a', String.raw`thing.a[\"x, y\"]`))));
+    expect(Object.fromEntries(resources.map(({ label, events }) => [label, events.map(({ badge }) => badge.text)]))).toMatchObject({
+      'thing.a["x, y"]': ['changed in a failed run', 'create'],
+      'thing.b': ['changed in a failed run', 'create'],
+      'thing.c': ['create'],
+    });
+  });
+
+  test('report that the newest receipts were removed, even all of them', async () => {
+    const removeAll = harness.bucket.keep();
+    await harness.release(7, 'one', planOf('1'));
+    const removeNewest = harness.bucket.keep();
+    await harness.release(7, 'two', planOf('2'));
+    for (const remove of [removeNewest, removeAll]) {
+      remove();
+      expect((await ui.get('receipts', preview)).broken).toContain('does not include the latest');
+    }
   });
 
   test.each([

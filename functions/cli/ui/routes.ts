@@ -1,16 +1,18 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import { systemClock } from '../../../shared/platform/clock.ts';
 import { outcomeOf } from '../../../shared/render/text/outcome.ts';
 import type { Backend } from '../backends/backend.ts';
 import { toolOutput } from '../commands/tool-output.ts';
 import type { View } from '../commands/view.ts';
 import type { VerdictCommand } from '../model/input.ts';
 import { type HintFlags, withFlags } from '../output/next-command.ts';
+import type { DriftInput } from './drift-input.ts';
 import { approvalView, toolDiffs } from './queries/approval.ts';
 import { plainScreen, statusBadge } from './queries/display.ts';
 import { listScans, scanView } from './queries/drift.ts';
-import { parseDriftFile, readDriftFile } from './queries/drift-file.ts';
+import { driftFileHint, parseDriftFile } from './queries/drift-file.ts';
 import { overview } from './queries/overview.ts';
 import { receiptsView } from './queries/receipts.ts';
 import { runView } from './queries/run.ts';
@@ -26,8 +28,7 @@ export interface UiSource {
   readonly flags: HintFlags;
   /** Environments to show even if they have no state. */
   readonly environments?: readonly string[];
-  /** The path of a drift document or stream. */
-  readonly file?: string | undefined;
+  readonly file?: DriftInput | undefined;
 }
 
 type Handler<T> = (query: URLSearchParams, body: Buffer) => T | Promise<T>;
@@ -49,7 +50,7 @@ export function createRoutes(source: UiSource): Routes {
     'tool-diff': (query) => read((view) => toolDiffs(view, required(query, 'digest'))),
     scans: () => read((view) => listScans(view, cache)),
     drift: (query) => read((view) => scanView(view, required(query, 'run'))),
-    'drift-file': () => readDriftFile(source.file),
+    'drift-file': () => requireFile(source).read(),
     scopes: () => read(listScopes),
     receipts: (query) =>
       read((view) => receiptsView(view, { plan: required(query, 'plan'), environment: required(query, 'environment'), scope: required(query, 'scope') })),
@@ -82,13 +83,19 @@ function required(query: URLSearchParams, name: string): string {
   throw new LockkeeperError({ code: 'USAGE', message: `The address has no ${name}.`, hint: 'Check that the link is complete.' });
 }
 
+function requireFile({ file }: UiSource): DriftInput {
+  if (file) return file;
+  throw new LockkeeperError({ code: 'USAGE', message: 'The console was started without a drift file.', hint: driftFileHint });
+}
+
 function sessionView({ flags, file }: UiSource): SessionView {
   const example = 'lockkeeper runs';
   return {
     target: flags.stack ?? (flags.sim ? 'Simulated providers' : 'Local state'),
     isLocal: flags.stack === undefined,
     flags: withFlags(`\`${example}\``, flags).slice(example.length + 1, -1),
-    file,
+    file: file?.name,
+    now: systemClock.now(),
   };
 }
 

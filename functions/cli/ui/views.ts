@@ -1,10 +1,12 @@
 /** The JSON that the console's server sends to the browser. Queries copy fields one by one, so stored keys, tokens and ciphertext stay behind. */
 
-export type Tone = 'good' | 'bad' | 'warn' | 'info' | 'neutral';
+export type Tone = 'good' | 'bad' | 'warn' | 'info' | 'unknown' | 'neutral';
 
 export interface Badge {
   readonly text: string;
   readonly tone: Tone;
+  /** Explains a term that users may not know. */
+  readonly meaning?: string;
 }
 
 export interface ProblemView {
@@ -25,6 +27,8 @@ export interface SessionView {
   readonly flags: string;
   /** The drift file named on the command line. */
   readonly file?: string | undefined;
+  /** The server's time, epoch ms. */
+  readonly now: number;
 }
 
 export interface Place {
@@ -42,6 +46,8 @@ export interface RunSummary extends Place {
   readonly startedAt: string;
   readonly by: string | undefined;
   readonly badge: Badge;
+  /** The plan for which the run last requested approval. */
+  readonly digest: string | undefined;
 }
 
 export interface ScopeSummary extends Place {
@@ -98,7 +104,6 @@ export interface LineView {
 export interface RunView extends RunSummary {
   readonly activity: 'running' | 'paused' | 'ended';
   readonly summary: string | undefined;
-  readonly digest: string | undefined;
   readonly lines: readonly LineView[];
   readonly problems: readonly ProblemView[];
   readonly notes: readonly string[];

@@ -17,6 +17,7 @@ import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { deferralReason } from '../../policy/after-merge.ts';
 import { environmentPolicy, hasDashboard, isProtected } from '../../policy/policy.ts';
+import { count } from '../../render/text/labels.ts';
 import { recordOpenRun } from '../../reporting/dashboard/record-run.ts';
 import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -95,7 +96,7 @@ export async function prepareLines(
   const ledgers = tenure ? { alsoPut: ledgerLineWriter(ports, run, tenure, ledger, loaded.policy) } : {};
   const entered = await enterPhase(ports, run, { phase, lines: all, change, fence: tenure?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
-  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${lines.length} lines` });
+  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: count(lines.length, 'line') });
   return entered !== undefined;
 }
 

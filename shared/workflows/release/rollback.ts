@@ -7,6 +7,7 @@ import type { Run } from '../../model/run/run.ts';
 import { hasCrashed, isCancelled } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import { runScope } from '../../model/run/run-scope.ts';
+import { count } from '../../render/text/labels.ts';
 import { mustRollBack } from '../../reporting/report/build-report.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { enterLease } from '../../store/lease/lease.ts';
@@ -35,7 +36,7 @@ export async function rollBack(ports: BasePorts & Pick<Ports, 'objects' | 'keys'
   const specs = new Map((await readLinesOfRound(ports.table, run)).map((line) => [line.spec.id, line.spec]));
   const inPlanOrder = lines.map((line) => ({ ...line, spec: { ...line.spec, order: specs.get(line.spec.id)?.order ?? line.spec.order } }));
   const entered = await enterPhase(ports, run, { phase: 'rolling-back', lines: withRestoreRedeploys(run, inPlanOrder, ledger, updated), change: {}, fence: 0 });
-  if (entered) await logEvent(ports, entered, 'rolling back', { detail: `${lines.length} lines` });
+  if (entered) await logEvent(ports, entered, 'rolling back', { detail: count(lines.length, 'line') });
   return true;
 }
 

@@ -38,12 +38,16 @@ afterEach(async () => {
 const see = (text: string): Promise<void> => page.getByText(text).first().waitFor();
 const press = (role: 'button' | 'link', name: string): Promise<void> => page.getByRole(role, { name, exact: true }).press('Enter');
 
-/** Waits for `text`, then runs axe: every rule in the light theme, and contrast in the dark one. */
+/** Waits for `text`, then runs axe: every rule in the light theme, and contrast in the dark one at a phone's width. */
 async function audit(text: string): Promise<void> {
   await see(text);
   if (await page.evaluate('!window.axe')) await page.evaluate(axe.source);
   for (const colorScheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width: colorScheme === 'dark' ? 390 : 1280, height: 720 });
+    expect
+      .soft(await page.evaluate('[...document.querySelectorAll("html, .scroll")].some((box) => box.scrollWidth > box.clientWidth)'), `${text} overflows`)
+      .toBe(false);
     const options = { preload: false, ...(colorScheme === 'dark' && { runOnly: ['color-contrast'] }) };
     const violations = await page.evaluate<axe.Result[]>(`axe.run(${JSON.stringify(options)}).then((result) => result.violations)`);
     expect
@@ -62,6 +66,8 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   const ui = me.start('ui', '--sim', '--json');
   const [printed] = await Promise.race([once(ui.child.stdout as Readable, 'data'), ui.ended.then(({ stderr }) => [stderr])]);
   const { url } = JSON.parse(printed) as { url: string };
+  // Ages follow the server's clock.
+  await page.clock.setSystemTime(Date.now() - 2 * 86_400_000);
   await page.goto(url);
   await audit('No runs yet');
   expect(page.url()).not.toContain('t=');
@@ -71,12 +77,15 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   await page.keyboard.type('ga');
   await press('link', 'Review');
   await audit(digest);
+  await page.getByText(/expires in (24 hours|1 day)/).waitFor();
   await press('button', 'Approve');
   await audit('You allow 4 changes');
   await press('button', 'Approve plan');
   await see('Your decision was recorded');
   expect(variables(me)).toEqual(['DATABASE_URL', 'PAYMENT', 'MODE']);
   await audit('Result recorded');
+  await page.keyboard.type('ga');
+  await page.getByRole('region', { name: 'Earlier plans' }).getByText(digest.slice(0, 12)).waitFor();
   await page.keyboard.type('ge');
   await audit('Verified the chain of 1 receipt');
 
@@ -134,7 +143,11 @@ test('a run of 1,000 lines opens at a linked line, updates live and can be filte
   await see('1 applied');
   await page.keyboard.type('/l777');
   await see('999 hidden by the filter');
-  await page.getByRole('region', { name: 'Lines' }).getByRole('link').press('Enter');
+  await page.getByRole('region', { name: 'Lines', exact: true }).getByRole('link').press('Enter');
   await see('Line l777');
   expect(await page.locator('.node').count()).toBe(60);
+  expect([await page.locator('.run-map a').count(), await page.locator('.run-map .good').count()]).toEqual([1000, 1]);
+  await page.getByTitle('l999: queued').click();
+  await press('link', 'l249');
+  await see('Line l249');
 });

@@ -1,4 +1,3 @@
-import { verdictPastTense } from '../../../../shared/approvals/submit-decision.ts';
 import { problemOf } from '../../../../shared/errors/error.ts';
 import type { Decision } from '../../../../shared/model/approval/decision.ts';
 import { resourceOf } from '../../../../shared/model/approval/differences.ts';
@@ -60,7 +59,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     notes: notesOf(plan),
     changes,
     destructive: changes.filter(({ badge }) => badge.tone === 'bad').length,
-    unchanged: document.lines.flatMap(({ effects }) => effects).length - changes.length,
+    unchanged: document.lines.flatMap(({ effects }) => effects).filter((effect) => !isWrite(effect)).length,
     hasToolDiff: document.lines.some((line) => isToolLine(line) && line.effects.some(isWrite)),
   };
 }
@@ -76,7 +75,10 @@ function changesOf(plan: PlanWithRequests): ChangeView[] {
   const reported = new Map(plan.shown?.lines.map((line) => [line.id, line]));
   const changes = inPlanOrder(plan).flatMap((line) => {
     const shown = new Map(reported.get(line.id)?.changes.map((change) => [change.key, change]));
-    return line.effects.filter(isWrite).map((effect) => {
+    const writes = line.effects.filter(isWrite);
+    // Running a stack's tool is listed only while its resources are not known yet.
+    const listed = isToolLine(line) && writes.length > 1 ? writes.filter((effect) => effect.action !== 'run' || shown.has(resourceOf(effect))) : writes;
+    return listed.map((effect) => {
       const change = shown.get(resourceOf(effect));
       // An import or move can also replace its resource.
       const type = effect.action !== 'delete' && actionsOf(effect).includes('delete') ? 'replace' : (effect.action as ChangeType);
@@ -110,7 +112,7 @@ function notesOf({ document, shown }: PlanWithRequests): Pair[] {
 
 function decisionPair({ verdict, person, at, ignored, withdrawn }: Decision): Pair {
   const remark = withdrawn ? ' (withdrawn)' : ignored ? ` (does not count: ${ignored})` : '';
-  return { name: person.name, value: `${verdictPastTense[verdict]} at ${formatUtc(at)}${remark}` };
+  return { name: verdict === 'approve' ? 'Approved by' : 'Rejected by', value: `${person.name} at ${formatUtc(at)}${remark}` };
 }
 
 async function previousPlan(view: View, digest: string, report: RunReport): Promise<ApprovalView['previous']> {

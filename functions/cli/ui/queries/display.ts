@@ -43,6 +43,7 @@ export const runSummary = (run: Run): RunSummary => ({
   startedAt: run.startedAt,
   by: run.options.ticked?.by ?? run.triggeredBy,
   badge: runBadge(run),
+  digest: run.question?.digest,
 });
 
 export const changeTone = (type: ChangeType): Tone => (isDestructive(type) ? 'bad' : type === 'create' ? 'good' : 'warn');

@@ -1,12 +1,9 @@
-import { readFile } from 'node:fs/promises';
-import { basename } from 'node:path';
 import { parseDriftDocument } from '../../../../shared/drift/format/document.ts';
 import { foldDriftLines, type StreamDefect } from '../../../../shared/drift/format/fold-stream.ts';
 import type { ReadDocument } from '../../../../shared/drift/format/read-document.ts';
 import type { DriftRecord } from '../../../../shared/drift/format/record.ts';
 import { decodeDriftLines } from '../../../../shared/drift/format/stream.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
-import { quoted } from '../../../../shared/errors/quoted.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { capturedOutput } from '../../drift/captured-output.ts';
 import type { DriftView } from '../views.ts';
@@ -17,16 +14,7 @@ interface Contents {
   readonly warnings: readonly string[];
 }
 
-const hint = 'Open a drift document or stream. Convert the output of another tool with the `drift ingest` command first.';
-
-/** @throws LockkeeperError USAGE, DRIFT_INPUT_INVALID */
-export async function readDriftFile(path: string | undefined): Promise<DriftView> {
-  if (path === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'The console was started without a drift file.', hint });
-  const bytes = await readFile(path).catch(({ code }: NodeJS.ErrnoException) => {
-    throw new LockkeeperError({ code: 'USAGE', message: `${quoted(path)} cannot be read: ${code}.`, hint });
-  });
-  return parseDriftFile(basename(path), bytes);
-}
+export const driftFileHint = 'Open a drift document or stream. Convert the output of another tool with the `drift ingest` command first.';
 
 /** Parses a drift document or stream. @throws LockkeeperError DRIFT_INPUT_INVALID */
 export function parseDriftFile(title: string, bytes: Uint8Array): DriftView {
@@ -35,8 +23,15 @@ export function parseDriftFile(title: string, bytes: Uint8Array): DriftView {
     const { records, warnings } = isStream(text) ? parseStream(text) : parseDocument(text);
     return { title, at: records[0]?.observedAt, warnings, blocks: blocksOf(records) };
   } catch (error) {
-    throw error instanceof LockkeeperError ? new LockkeeperError({ ...error.problem, hint }) : error;
+    throw error instanceof LockkeeperError ? new LockkeeperError({ ...error.problem, hint: driftFileHint }) : error;
   }
+}
+
+/** Parses the complete lines of input that is still arriving. A document shows nothing until it ends. */
+export function parseUnfinishedDrift(title: string, bytes: Buffer): DriftView {
+  const lines = bytes.subarray(0, bytes.lastIndexOf('\n') + 1);
+  const view = isStream(lines.toString('utf8', 0, lines.indexOf('\n'))) ? parseDriftFile(title, lines) : { title, at: undefined, blocks: [] };
+  return { ...view, warnings: ['Input is still arriving, so these results are incomplete.'] };
 }
 
 function isStream(text: string): boolean {

@@ -12,23 +12,23 @@ import { latestScans } from '../../../../shared/store/runs/latest-runs.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import type { State } from '../../backends/backend.ts';
-import type { Badge, DriftBlockView, DriftRecordView, DriftView, FieldView, ScanSummary, Tone } from '../views.ts';
+import type { Badge, DriftBlockView, DriftRecordView, DriftView, FieldView, ScanSummary } from '../views.ts';
 import { placeOf } from './display.ts';
 import type { SummaryCache } from './summary-cache.ts';
 
-const tones: Readonly<Record<Status, Tone>> = {
-  'in-sync': 'good',
-  drifted: 'bad',
-  missing: 'bad',
-  unclaimed: 'bad',
-  'not-observed': 'warn',
-  pending: 'info',
-  undeclared: 'info',
-  runtime: 'neutral',
-  recorded: 'neutral',
+const styles: Readonly<Record<Status, Omit<Badge, 'text'>>> = {
+  'in-sync': { tone: 'good', meaning: 'Matches the recorded state' },
+  drifted: { tone: 'warn', meaning: 'Edited or replaced since it was applied' },
+  missing: { tone: 'bad', meaning: 'Deleted since it was applied' },
+  unclaimed: { tone: 'bad', meaning: 'Exists, but is not owned here' },
+  'not-observed': { tone: 'unknown', meaning: 'Not read, so it may have drifted' },
+  pending: { tone: 'info', meaning: 'Declared, but never created' },
+  undeclared: { tone: 'info', meaning: 'Exists, but is not declared' },
+  runtime: { tone: 'neutral', meaning: 'Not declared, but expected' },
+  recorded: { tone: 'neutral', meaning: 'In the state, and not checked live' },
 };
 
-const driftBadge = (status: Status): Badge => ({ text: status.replace('-', ' '), tone: tones[status] });
+const driftBadge = (status: Status): Badge => ({ text: status.replace('-', ' '), ...styles[status] });
 
 /** The newest full scan of each scope, and the partial scans since then. */
 export async function listScans(state: State, cache: SummaryCache): Promise<ScanSummary[]> {
@@ -39,7 +39,7 @@ export async function listScans(state: State, cache: SummaryCache): Promise<Scan
   });
   return inBatches(current, async (run) => {
     const { fence, ...summary } = await cache(`scan ${run.id}`, () => summarizeScan(state, run));
-    return (await hasRunSince(state, run, fence)) ? { ...summary, badges: [...summary.badges, { text: 'before the last run', tone: 'neutral' }] } : summary;
+    return (await hasRunSince(state, run, fence)) ? { ...summary, badges: [...summary.badges, { text: 'older than the last run', tone: 'neutral' }] } : summary;
   });
 }
 
@@ -50,7 +50,7 @@ async function summarizeScan({ store }: State, run: Run): Promise<ScanSummary & 
   const { counts } = scanDocument(findings);
   const badges = rollUpOrder
     .filter((status) => counts[status] > 0)
-    .map((status) => ({ text: `${counts[status]} ${driftBadge(status).text}`, tone: tones[status] }));
+    .map((status) => ({ text: `${counts[status]} ${driftBadge(status).text}`, ...styles[status] }));
   return { ...scan, hasDrift: hasDrift({ counts }), badges: findings.partial ? [...badges, { text: 'partial scan', tone: 'neutral' }] : badges };
 }
 
@@ -78,7 +78,9 @@ export const blocksOf = (all: readonly DriftRecord[]): DriftBlockView[] =>
     .sort(bySeverity)
     .map(({ node, status, records }) => {
       const sorted = records.toSorted(bySeverity).map(recordView);
-      return { name: node ?? 'Resources outside any block', badge: driftBadge(status), read: sorted[0]?.read ?? '', records: sorted };
+      // A node starts with its member and its root, which often have the same name.
+      const name = node?.replace(/^([^/]+\/)\1/, '$1') ?? 'Resources outside any block';
+      return { name, badge: driftBadge(status), read: sorted[0]?.read ?? '', records: sorted };
     });
 
 function recordView({ address, status, read, attributes = [], unobserved, attributesUnobserved, fellBackFrom, ownership }: DriftRecord): DriftRecordView {

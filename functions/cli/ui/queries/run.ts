@@ -32,7 +32,6 @@ export async function runView({ store, repository, flags }: View, wanted: string
     ...runSummary(run),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
     summary: report && outcomeOf(report).title,
-    digest: run.question?.digest,
     lines: report ? report.lines.map((line) => reportedLine(line, report, byId.get(line.id))) : liveLines(run, lines),
     problems: problem && !report?.lines.some((line) => isProblemOf(line, problem)) ? everyProblem(problem).map(problemView) : [],
     notes: report ? notesOf(report) : [],

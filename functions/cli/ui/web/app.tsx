@@ -1,5 +1,5 @@
 import { render, type VNode } from 'preact';
-import { useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useErrorBoundary, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Badge } from '../views.ts';
 import { storeToken, useQuery } from './api.ts';
 import { Empty, Loaded, Problem } from './components/feedback.tsx';
@@ -33,6 +33,7 @@ function Page({ page, id }: Route): VNode {
 function App(): VNode {
   const route = useRoute();
   const session = useQuery('session');
+  const settings = useMemo(() => session.data && { ...session.data, clockOffset: session.data.now - Date.now() }, [session.data]);
   const [message, announce] = useState<Badge>();
   const main = useRef<HTMLElement>(null);
   const path = `${route.page}/${route.id}`;
@@ -56,8 +57,8 @@ function App(): VNode {
             </div>
           )}
         </div>
-        {session.data ? (
-          <Session.Provider value={session.data}>
+        {settings ? (
+          <Session.Provider value={settings}>
             <Page key={path} {...route} />
           </Session.Provider>
         ) : (

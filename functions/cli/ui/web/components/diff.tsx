@@ -48,9 +48,12 @@ export const Changes = ({ changes }: { changes: readonly ChangeView[] }): VNode 
   </ul>
 );
 
-const rowTone = (row: string): string => (/^\s*(-|-\/\+|\+\/-) /.test(row) ? 'bad' : /^\s*\+ /.test(row) ? 'good' : /^\s*~ /.test(row) ? 'warn' : '');
+/** A diff indents its single signs. At the margin, `-` is a bullet of `terraform init`. */
+const rowTones = { bad: /^(\s+-|\s*-\/\+|\s*\+\/-|error:) /i, good: /^\s+\+ /, warn: /^(\s+~|warning:) /i };
 
-/** A tool's output, with the rows of a diff colored. */
+const rowTone = (row: string): string | undefined => Object.entries(rowTones).find(([, pattern]) => pattern.test(row))?.[0];
+
+/** A tool's output, with errors and the rows of a diff colored. */
 export const ToolText = ({ text }: { text: string }): VNode => (
   <Paged items={text.trimEnd().split('\n')} size={500}>
     {(rows) => (

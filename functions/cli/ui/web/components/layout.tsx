@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
-import type { Badge, Pair } from '../../views.ts';
+import type { Badge } from '../../views.ts';
 import { Status } from './text.tsx';
 
 interface SectionProps {
@@ -37,7 +37,7 @@ export const Panel = ({ title, action, children }: SectionProps): VNode => (
   </section>
 );
 
-export const Pairs = ({ pairs }: { pairs: readonly Pair[] }): VNode => (
+export const Pairs = ({ pairs }: { pairs: readonly { name: string; value: ComponentChildren }[] }): VNode => (
   <dl class="pairs">
     {pairs.map(({ name, value }, at) => (
       <div key={at}>
@@ -48,6 +48,7 @@ export const Pairs = ({ pairs }: { pairs: readonly Pair[] }): VNode => (
   </dl>
 );
 
+/** On a narrow screen the header is hidden, and a cell's `data-label` takes its place. */
 export const Table = ({ columns, children }: { columns: readonly string[]; children: ComponentChildren }): VNode => (
   <div class="scroll">
     <table>

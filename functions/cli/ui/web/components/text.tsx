@@ -1,12 +1,18 @@
 import type { VNode } from 'preact';
+import { useContext } from 'preact/hooks';
 import type { Badge, Place } from '../../views.ts';
+import { Session } from '../session.ts';
 
 export const short = (id: string): string => id.slice(0, 12);
 export const count = (n: number, noun: string): string => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`;
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 export const placeText = ({ plan, environment, title }: Place): string => [...(plan === 'main' ? [] : [plan]), environment, title].join(' · ');
 
-export const Status = ({ badge }: { badge: Badge }): VNode => <span class={`badge ${badge.tone}`}>{badge.text}</span>;
+export const Status = ({ badge }: { badge: Badge }): VNode => (
+  <span class={`badge ${badge.tone}`} title={badge.meaning}>
+    {badge.text}
+  </span>
+);
 export const Commit = ({ sha }: { sha: string }): VNode => <code title={sha}>{sha.slice(0, 7)}</code>;
 export const RunLink = ({ run }: { run: string }): VNode => (
   <a href={`#/runs/${run}`}>
@@ -33,7 +39,7 @@ const absolute = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeS
 export const Timestamp = ({ at }: { at: string }): VNode => <time dateTime={at}>{absolute.format(new Date(at))}</time>;
 
 export function Age({ at }: { at: string }): VNode {
-  const ms = Date.parse(at) - Date.now();
+  const ms = Date.parse(at) - Date.now() - useContext(Session).clockOffset;
   const unit = units.find(([, size]) => Math.abs(ms) >= size);
   return (
     <time dateTime={at} title={absolute.format(new Date(at))}>

@@ -79,12 +79,14 @@ const Destructive = ({ destructive }: ApprovalView): VNode | null =>
     </p>
   );
 
-const PlannedChanges = ({ changes, unchanged }: ApprovalView): VNode => (
+const PlannedChanges = ({ changes, unchanged, hasToolDiff }: ApprovalView): VNode => (
   <Panel
     title="Changes"
     action={
       <span class="muted">
-        {count(changes.length, 'change')}, {unchanged} unchanged
+        {count(changes.length, 'change')}
+        {unchanged > 0 && `, ${unchanged} unchanged`}
+        {hasToolDiff && '. Stack values are in the complete diffs below.'}
       </span>
     }
   >

@@ -10,12 +10,12 @@ import { Age, count, placeText, Status } from '../components/text.tsx';
 import { useParam } from '../router.ts';
 import { Session } from '../session.ts';
 
-/** `id` is a scan's run, `file` for the file named on the command line, or empty for the newest scan. */
+/** `id` is a scan's run, `file` for the file named on the command line, or empty for that file or else the newest scan. */
 export function DriftPage({ id }: { id: string }): VNode {
   const { file } = useContext(Session);
   const scans = useQuery('scans', {}, () => 10_000);
   const [opened, setOpened] = useState<Result<DriftView>>();
-  const current = opened ? undefined : id || scans.data?.[0]?.run;
+  const current = opened ? undefined : id || (file ? 'file' : scans.data?.[0]?.run);
   async function open(input: HTMLInputElement): Promise<void> {
     const chosen = input.files?.[0];
     if (!chosen) return;
@@ -42,7 +42,7 @@ export function DriftPage({ id }: { id: string }): VNode {
         Differences between what was applied and what is live
       </PageHeader>
       <nav class="inline" aria-label="Scans">
-        {file && tab('file', file.replace(/^.*[\\/]/, ''))}
+        {file && tab('file', file)}
         {scans.data?.map((scan) =>
           tab(
             scan.run,
@@ -113,12 +113,29 @@ const Drift = ({ title, at, warnings, blocks }: DriftView): VNode => (
           )}
         </Filtered>
       )}
-      <p class="padded muted">
-        Values are shown as expected → live. Filled cards were compared with live resources. Dashed cards come from stored state or an ownership check.
-      </p>
+      {blocks.length > 0 && <Legend blocks={blocks} />}
     </Panel>
   </>
 );
+
+function Legend({ blocks }: Pick<DriftView, 'blocks'>): VNode {
+  const badges = new Map(blocks.flatMap(({ records }) => records.map(({ badge }) => [badge.text, badge])));
+  return (
+    <div class="padded stack muted">
+      <ul class="meta">
+        {[...badges].map(([text, badge]) => (
+          <li key={text}>
+            <Status badge={badge} /> {badge.meaning}
+          </li>
+        ))}
+      </ul>
+      <p>
+        Filled cards were compared with live resources. Dashed cards come from stored state or an ownership check. Values read expected → live; to reveal one
+        that is not shown, scan or ingest with <code>{'--show <type#path>'}</code>.
+      </p>
+    </div>
+  );
+}
 
 function Card({ name, badge, read, records }: DriftBlockView): VNode {
   const [search] = useParam('q');
@@ -132,7 +149,7 @@ function Card({ name, badge, read, records }: DriftBlockView): VNode {
         <div class="grow">
           <h3>{name}</h3>
           <span class="muted">
-            {count(records.length, 'record')} · {read}
+            {count(records.length, 'record')} · {read.replace(/-read$/, '')} read
           </span>
         </div>
         <Status badge={badge} />

@@ -4,7 +4,7 @@ import { type Result, useQuery } from '../api.ts';
 import { Empty, Loaded, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Panel, Table } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { Age, Commit, capitalize, count, placeText, RunLink, Status, short } from '../components/text.tsx';
+import { Age, Commit, capitalize, count, PlanLink, placeText, RunLink, Status, short } from '../components/text.tsx';
 import { receiptsLink } from '../router.ts';
 
 const useOverview = (): Result<OverviewView> => useQuery('overview', {}, () => 10_000);
@@ -21,6 +21,7 @@ export const ApprovalsPage = (): VNode => (
       <>
         <PageHeader title="Approvals">{view.repository}</PageHeader>
         <Approvals {...view} />
+        <EarlierPlans {...view} />
       </>
     )}
   </Loaded>
@@ -116,6 +117,15 @@ const Approvals = ({ approvals }: OverviewView): VNode => (
   </Panel>
 );
 
+function EarlierPlans({ runs, approvals }: OverviewView): VNode | null {
+  const earlier = runs.filter(({ run, digest }) => digest && !approvals.some((pending) => pending.run === run));
+  return earlier.length === 0 ? null : (
+    <Panel title="Earlier plans">
+      <Runs runs={earlier} linkTo="Plan" />
+    </Panel>
+  );
+}
+
 const Environments = ({ environments, scopes, freezes }: OverviewView): VNode => (
   <Panel title="Environments">
     {environments.length === 0 && <Empty title="No environments yet" command="init" />}
@@ -207,7 +217,7 @@ const Preview = ({ latest, since, badge, ...place }: ScopeSummary): VNode => (
     <td>
       <a href={receiptsLink(place)}>{placeText(place)}</a>
     </td>
-    <td>
+    <td data-label="Links">
       {latest?.links.length
         ? latest.links.map((link) => (
             <a key={link} class="external" href={link} target="_blank" rel="noreferrer">
@@ -216,9 +226,9 @@ const Preview = ({ latest, since, badge, ...place }: ScopeSummary): VNode => (
           ))
         : '–'}
     </td>
-    <td>{latest?.managed}</td>
-    <td>{since && <Age at={since} />}</td>
-    <td>
+    <td data-label="Resources">{latest?.managed}</td>
+    <td data-label="Created">{since && <Age at={since} />}</td>
+    <td data-label="Last run">
       {latest && (
         <a href={`#/runs/${latest.run}`}>
           <Age at={latest.at} />
@@ -231,15 +241,13 @@ const Preview = ({ latest, since, badge, ...place }: ScopeSummary): VNode => (
   </tr>
 );
 
-function Runs({ runs }: { runs: readonly RunSummary[] }): VNode {
+function Runs({ runs, linkTo = 'Run' }: { runs: readonly RunSummary[]; linkTo?: 'Run' | 'Plan' }): VNode {
   if (runs.length === 0) return <Empty title="No runs yet" command="apply" />;
   return (
-    <Table columns={['Run', 'Kind', 'Scope', 'Commit', 'Started', 'Status']}>
+    <Table columns={[linkTo, 'Kind', 'Scope', 'Commit', 'Started', 'Status']}>
       {runs.map((run) => (
         <tr key={run.run}>
-          <td>
-            <RunLink run={run.run} />
-          </td>
+          <td>{linkTo === 'Plan' && run.digest ? <PlanLink digest={run.digest} /> : <RunLink run={run.run} />}</td>
           <td>{capitalize(run.kind)}</td>
           <td>{placeText(run)}</td>
           <td>

@@ -168,12 +168,12 @@ const Chain = ({ receipts }: ReceiptsView): VNode => (
               <td>
                 <code title={hash}>{short(hash)}</code>
               </td>
-              <td>
+              <td data-label="Run">
                 <RunLink run={run} />
               </td>
-              <td>{round}</td>
+              <td data-label="Round">{round}</td>
               <td>{summary}</td>
-              <td>{approvers.join(', ') || '–'}</td>
+              <td data-label="Approved by">{approvers.join(', ') || '–'}</td>
               <td>
                 <Timestamp at={at} />
               </td>

@@ -6,12 +6,18 @@ import { Changes, ToolText } from '../components/diff.tsx';
 import { Empty, Loaded, Problem, Warnings } from '../components/feedback.tsx';
 import { PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
+import { RunMap } from '../components/run-map.tsx';
 import { Age, Commit, capitalize, placeText, Status, short } from '../components/text.tsx';
 import { useParam, withParam } from '../router.ts';
 
 /** Each refresh reads every line, so large runs refresh less often. */
 const refreshMs = ({ activity, lines }: RunView): number | undefined =>
   activity === 'ended' ? undefined : (activity === 'running' ? 1000 : 3000) + 3 * lines.length;
+
+/** About as many lines as the graph shows without scrolling. */
+const maxLinesWithoutMap = 12;
+
+const focusDetails = (): void => document.getElementById('line-details')?.focus();
 
 export const RunPage = ({ id }: { id: string }): VNode => (
   <Loaded result={useQuery('run', { run: id }, refreshMs)} title="Run">
@@ -26,7 +32,7 @@ function Run(view: RunView): VNode {
   const selected = lines.find(({ line }) => line === wanted) ?? failed[0] ?? lines[0];
   const action = digest && (
     <a class={activity === 'paused' ? 'button primary' : 'button'} href={`#/approvals/${digest}`}>
-      Review plan
+      {activity === 'paused' ? 'Review plan' : 'View plan'}
     </a>
   );
   return (
@@ -53,7 +59,7 @@ function Run(view: RunView): VNode {
             ({ line, problem }) =>
               problem && (
                 <Problem key={line} problem={problem}>
-                  <a class="button" href={withParam('line', line)}>
+                  <a class="button" href={withParam('line', line)} onClick={focusDetails}>
                     Go to {line}
                   </a>
                 </Problem>
@@ -64,10 +70,13 @@ function Run(view: RunView): VNode {
       <Warnings texts={view.notes} />
       {selected ? (
         <>
+          {lines.length > maxLinesWithoutMap && <RunMap lines={lines} selected={selected.line} />}
           <DependencyGraph lines={lines} selected={selected.line} />
           <div class="columns list-first">
             <Lines lines={lines} selected={selected} />
-            <LineDetails key={selected.line} view={view} line={selected} />
+            <div id="line-details" tabIndex={-1}>
+              <LineDetails key={selected.line} view={view} line={selected} />
+            </div>
           </div>
         </>
       ) : (
@@ -100,12 +109,14 @@ const Lines = ({ lines, selected }: { lines: readonly LineView[]; selected: Line
 );
 
 function LineDetails({ view, line: { line, type, needs, badge, problem, changes, details, hasToolOutput } }: { view: RunView; line: LineView }): VNode {
+  const dependents = view.lines.filter((other) => other.needs.includes(line)).map((other) => other.line);
   return (
     <Panel title={`Line ${line}`} action={<Status badge={badge} />}>
       <Pairs
         pairs={[
           { name: 'Type', value: type },
-          { name: 'Depends on', value: needs.join(', ') || 'Nothing' },
+          { name: 'Depends on', value: needs.length > 0 ? <LineLinks lines={needs} /> : 'Nothing' },
+          ...(dependents.length > 0 ? [{ name: 'Needed by', value: <LineLinks lines={dependents} /> }] : []),
           ...(problem ? [{ name: problem.code, value: problem.message }] : []),
           ...details,
         ]}
@@ -118,6 +129,20 @@ function LineDetails({ view, line: { line, type, needs, badge, problem, changes,
     </Panel>
   );
 }
+
+const LineLinks = ({ lines }: { lines: readonly string[] }): VNode => (
+  <Paged items={lines} size={20}>
+    {(page) => (
+      <div class="inline">
+        {page.map((line) => (
+          <a key={line} href={withParam('line', line)}>
+            {line}
+          </a>
+        ))}
+      </div>
+    )}
+  </Paged>
+);
 
 const ToolOutput = (params: { run: string; line: string }): VNode => (
   <>

@@ -1,0 +1,61 @@
+import { constants, openSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
+import { Socket } from 'node:net';
+import { basename, resolve } from 'node:path';
+import { maxInputBytes } from '../../../shared/drift/readers/parsing/input.ts';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { quoted } from '../../../shared/errors/quoted.ts';
+import type { Context } from '../model/context.ts';
+import { driftFileHint, parseDriftFile, parseUnfinishedDrift } from './queries/drift-file.ts';
+import type { DriftView } from './views.ts';
+
+/** The drift document or stream named on the command line. */
+export interface DriftInput {
+  readonly name: string;
+  /** Parses what it holds now. @throws LockkeeperError USAGE, DRIFT_INPUT_INVALID */
+  read(): Promise<DriftView>;
+}
+
+/** Opens a file, a named pipe, or stdin for `-`. A file is checked at once. @throws LockkeeperError USAGE, DRIFT_INPUT_INVALID */
+export async function openDriftInput(argument: string, { cwd, stdin }: Pick<Context, 'cwd' | 'stdin'>): Promise<DriftInput> {
+  if (argument === '-') return followPipe('Standard input', requirePipe(stdin?.()));
+  const path = resolve(cwd, argument);
+  const name = basename(path);
+  const isPipe = (await stat(path).catch(throwUnreadable(path))).isFIFO();
+  // A blocking read would keep the process from exiting.
+  if (isPipe) return followPipe(name, new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false }));
+  const read = async (): Promise<DriftView> => parseDriftFile(name, await readFile(path).catch(throwUnreadable(path)));
+  await read();
+  return { name, read };
+}
+
+function requirePipe(stream: (NodeJS.ReadableStream & { isTTY?: boolean }) | undefined): NodeJS.ReadableStream {
+  if (stream && !stream.isTTY) return stream;
+  throw new LockkeeperError({ code: 'USAGE', message: 'Nothing is piped to stdin.', hint: 'Pipe a drift document or stream to this command, or name a file.' });
+}
+
+/** A pipe can be read only once, so its bytes are kept. Reading stops just past the size that the parser refuses. */
+function followPipe(name: string, stream: NodeJS.ReadableStream): DriftInput {
+  const chunks: Buffer[] = [];
+  async function readAll(): Promise<Buffer> {
+    let size = 0;
+    for await (const chunk of stream) {
+      chunks.push(Buffer.from(chunk));
+      size += chunk.length;
+      if (size > maxInputBytes) break;
+    }
+    return Buffer.concat(chunks);
+  }
+  let hasEnded = false;
+  const whole = readAll().then((bytes) => parseDriftFile(name, bytes), throwUnreadable(name));
+  void Promise.allSettled([whole]).then(() => {
+    hasEnded = true;
+  });
+  return { name, read: async () => (hasEnded ? whole : parseUnfinishedDrift(name, Buffer.concat(chunks))) };
+}
+
+function throwUnreadable(path: string): (error: NodeJS.ErrnoException) => never {
+  return ({ code }) => {
+    throw new LockkeeperError({ code: 'USAGE', message: `${quoted(path)} cannot be read: ${code}.`, hint: driftFileHint });
+  };
+}
