@@ -151,10 +151,9 @@ describe('after the demo', () => {
     expect(leases.filter((item) => item['released'] !== true || item['sealedAt'] !== item['fence'])).toEqual([]);
   });
 
-  it('every run is done, except the playground’s waiting run', () => {
-    expect(runs().map((run) => [run['scope'], run['phase']])).toEqual(
-      runs().map((run) => [run['scope'], run['scope'] === `pr-${playground()}` ? 'waiting' : 'done']),
-    );
+  it('every run is done, except the two left for the user', () => {
+    const open = runs().filter((run) => run['phase'] !== 'done');
+    expect(open.map((run) => `${run['scope']} ${run['phase']}`).sort()).toEqual(['main awaiting', `pr-${playground()} waiting`]);
   });
 
   it('every scope has an unbroken receipt chain', () => {
@@ -304,6 +303,12 @@ describe('--keep', () => {
     expect(await paste(/read its comment/)).not.toContain('DRIFT_CHANGED');
     await paste(/new delivery id/);
     await expect.poll(() => paste(/read its comment/)).toContain('DRIFT_CHANGED');
+  });
+
+  it('leaves a plan that can be approved in the console', async () => {
+    const { get, post } = uiClient(demo.document.kept.console);
+    const [{ digest } = expect.fail('no plan is waiting')] = (await get('overview')).approvals;
+    expect(await post('approve', { digest })).toMatchObject({ tone: 'good' });
   });
 
   it('printed one JSON document and nothing else, and ends cleanly at Ctrl-C', async () => {

@@ -1,9 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { resolve } from '../../../infra/simulator/github/commits.ts';
 import { deliveryHeaders } from '../../../infra/simulator/github/deliver.ts';
 import { push, runOf } from './actions.ts';
+import { pushToMain, untilApprovalRequested } from './approvals.ts';
 import type { DemoContext } from './context.ts';
-import { checkoutPlan } from './plans.ts';
+import { checkoutPlan, productionPlan } from './plans.ts';
 
 /** The endpoints and example commands that `--keep` prints. */
 export interface Kept {
@@ -21,9 +23,10 @@ export interface Kept {
 
 const branch = 'playground';
 
-/** Opens a pull request for the user to experiment with. */
+/** Opens a pull request and an approval request for the user to experiment with. */
 export async function playground(context: DemoContext, consoleUrl: string): Promise<Kept> {
   const { stack, sim, webhookUrl, webhookSecret } = context.harness;
+  await requestApproval(context);
   const { pull } = await push(context, branch, 'Playground', { 'release.plan.yaml': checkoutPlan('preview') });
   await runOf(context, pull.sha);
   const hook = sim.control.webhook('pull_request.opened', { number: pull.number });
@@ -42,6 +45,14 @@ export async function playground(context: DemoContext, consoleUrl: string): Prom
     pullRequest: pull.number,
     tries: tries(sim.controlUrl, pull.number, signed(webhookUrl, file, deliveryHeaders(hook.event, body, webhookSecret, 'DELIVERY'))),
   };
+}
+
+/** Changes one value in the production plan, which only some chapters leave on the default branch. */
+async function requestApproval(context: DemoContext): Promise<void> {
+  const [repository] = context.harness.sim.state().github.repositories;
+  const current = repository && resolve(repository, 'main')?.files['release.plan.yaml'];
+  const plan = current?.includes('[production]') ? current.replace(/CHECKOUT_MODE: .*/, 'CHECKOUT_MODE: one-click') : productionPlan('one-click');
+  await untilApprovalRequested(context, await pushToMain(context, 'One-click checkout', { 'release.plan.yaml': plan }));
 }
 
 function tries(control: string, number: number, webhook: string): Kept['tries'] {
@@ -74,6 +85,7 @@ function keptText({ console, webhook, fakes, control, functionsLog, pullRequest,
   return [
     '',
     `The emulator is still running. Use pull request #${pullRequest} (branch ${branch}) to experiment.`,
+    'A production plan is waiting for your approval in the web console.',
     '',
     `  console  ${console}`,
     `  webhook  ${webhook}`,
