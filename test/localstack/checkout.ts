@@ -3,8 +3,11 @@ import type { Sim } from '../../infra/simulator/sim.ts';
 import { check } from '../e2e/demo/chapter.ts';
 import { canaries } from '../e2e/harness/harness.ts';
 import type { Agent } from '../e2e/mcp-agent.ts';
+import type { UiClient } from '../support/ui/client.ts';
+import { stackName } from './cdk.ts';
+import { withConsole } from './console.ts';
 import type { Endpoint } from './endpoint.ts';
-import { lockkeeper, lockkeeperMcp, type ProcessResult } from './lockkeeper.ts';
+import { lockkeeper, lockkeeperMcp, type ProcessResult, startConsole } from './lockkeeper.ts';
 import type { Person } from './person.ts';
 
 /** The fields of `--json` output that these tests read. */
@@ -22,6 +25,8 @@ export interface Checkout extends Pick<Clone, 'folder' | 'git' | 'write' | 'comm
   type(person: Person | undefined, ...args: string[]): Promise<ProcessResult>;
   /** Connects an agent that has the given user's credentials. */
   agent(person: Person, stack: string): Promise<Agent>;
+  /** Uses the web console as the given user. */
+  browse<T>(person: Person, use: (ui: UiClient) => Promise<T>): Promise<T>;
   /** Runs a CLI command with `--json`. */
   json(person: Person | undefined, ...args: string[]): Promise<{ readonly exit: number | null; readonly document: Document }>;
 }
@@ -45,6 +50,7 @@ export function checkoutOf(endpoint: Endpoint, sim: Sim): Checkout {
     },
     type,
     agent: (person, stack) => lockkeeperMcp(endpoint, stack, person.credentials, clone.folder),
+    browse: (person, use) => withConsole(startConsole(endpoint, stackName, person.credentials, clone.folder), use),
     async json(person, ...args) {
       const { exit, stdout, stderr } = await type(person, ...args, '--json');
       if (!stdout.startsWith('{')) throw new Error(`lockkeeper ${args.join(' ')} printed no document (${exit}): ${stderr}`);

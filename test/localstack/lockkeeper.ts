@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type Agent, connectAgent } from '../e2e/mcp-agent.ts';
 import { type Endpoint, variablesOf } from './endpoint.ts';
@@ -15,11 +15,21 @@ export interface ProcessResult {
 export const lockkeeperMcp = (endpoint: Endpoint, stack: string, credentials: Readonly<Record<string, string>>, cwd: string): Promise<Agent> =>
   connectAgent({ command: process.execPath, args: [main, 'mcp', '--stack', stack], cwd, env: { ...variablesOf(endpoint), ...credentials } });
 
+const shellOf = (endpoint: Endpoint): NodeJS.ProcessEnv => ({ PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1', ...variablesOf(endpoint) });
+
+/** Starts `lockkeeper ui` through the launcher, because only a build has the console's assets. */
+export function startConsole(endpoint: Endpoint, stack: string, more: Readonly<Record<string, string>>, cwd: string): ChildProcessWithoutNullStreams {
+  return spawn(process.execPath, [join(root, 'functions/cli/lockkeeper.mjs'), 'ui', '--stack', stack, '--json'], {
+    cwd,
+    env: { ...shellOf(endpoint), ...more },
+  });
+}
+
 /** Runs the CLI as a child process against the endpoint. */
 export function lockkeeper(endpoint: Endpoint, args: readonly string[], more: Readonly<Record<string, string>> = {}, cwd = root): Promise<ProcessResult> {
   const child = spawn(process.execPath, [main, ...args], {
     cwd,
-    env: { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1', ...variablesOf(endpoint), ...more },
+    env: { ...shellOf(endpoint), ...more },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const said = { stdout: '', stderr: '' };

@@ -83,6 +83,10 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
 
     await releaseThroughAgent(checkout, ada, grace);
     page.step('grace’s agent requests a release through lockkeeper mcp', 'ada runs the command that the agent hands over, and the agent reads the receipt');
+    page.step(
+      'ada rejects the next plan, then retries the run',
+      'The first run ends as rejected; the retry requests approval again, and grace approves it in the web console',
+    );
     await untilIdle(context);
   },
 });
@@ -117,8 +121,12 @@ async function rejected(checkout: Checkout, ada: Person, grace: Person): Promise
   const rejection = await checkout.json(ada, 'reject', digestIn(asked), ...here);
   check(rejection.exit === 0 && receiptIn(rejection).status === 'rejected', 'the run ends as rejected', rejection);
   const again = await checkout.json(ada, 'retry', receiptIn(rejection).run, ...here);
-  const approved = await checkout.json(grace, 'approve', digestIn(again), ...here);
-  check(approved.exit === 0 && receiptIn(approved).status === 'complete', 'the retry is applied after another user approves', approved);
+  const approved = await checkout.browse(grace, async ({ get, post }) => {
+    const { digest, plan, environment, scope } = await get('approval', { digest: digestIn(again) });
+    const result = await post('approve', { digest });
+    return { ...result, approvers: (await get('receipts', { plan, environment, scope })).receipts.at(-1)?.approvers };
+  });
+  check(approved.tone === 'good' && approved.approvers?.join() === 'grace', 'the retry is applied after another user approves', approved);
 }
 
 async function releaseThroughAgent(checkout: Checkout, ada: Person, grace: Person): Promise<void> {

@@ -1,4 +1,5 @@
 /** A new user's path from the packed tarball: empty account, setup, pull request, receipt, and then a CDK app of their own. */
+
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -9,6 +10,8 @@ import { releasePullRequest } from '../../../functions/cli/setup/trial/pull-requ
 import { browse } from '../../../infra/simulator/browser.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import { connectAgent } from '../../e2e/mcp-agent.ts';
+import type { UiClient } from '../../support/ui/client.ts';
+import { withConsole } from '../console.ts';
 import { type Endpoint, variablesOf } from '../endpoint.ts';
 import { deployOwnApp } from './own-app.ts';
 import { createUser, installPackage, type User } from './user.ts';
@@ -47,6 +50,7 @@ export async function testPackage(endpoint: Endpoint, folder: string): Promise<v
         text: `${CANARY}-new`,
       });
     });
+    await step('ui --stack', () => withConsole(user.start(`ui --stack ${stack}`), browseRelease));
     assert.equal(sim.requests().filter(({ path }) => path.endsWith('/conversions')).length, 1, 'one App is registered');
     assert.doesNotMatch(user.printed.join(''), new RegExp(`${CANARY}|PRIVATE KEY|${sim.state().github.webhookSecret}`));
   } finally {
@@ -84,6 +88,16 @@ async function manageSecrets(user: User): Promise<void> {
       { name: 'preview/TEXT', needed: false },
     ],
   });
+}
+
+async function browseRelease({ origin, get }: UiClient): Promise<void> {
+  for (const path of ['/', '/app.js', '/app.css', '/icon.svg']) assert.equal((await fetch(origin + path)).status, 200, path);
+  const overview = await get('overview');
+  const run = await get('run', { run: overview.scopes[0]?.latest?.run ?? '' });
+  assert.partialDeepStrictEqual(run.lines, [{ line: 'hello', badge: { text: 'applied' } }]);
+  const receipts = await get('receipts', { plan: run.plan, environment: run.environment, scope: run.scope });
+  assert.deepEqual([receipts.broken, receipts.resources.length], [undefined, 1]);
+  assert.doesNotMatch(JSON.stringify([overview, run, receipts]), new RegExp(CANARY));
 }
 
 async function step<T>(name: string, work: () => Promise<T>): Promise<T> {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,19 +28,24 @@ interface CallOptions {
 export interface User {
   /** Runs the installed CLI with `--json`, and checks that the result contains `expected`. */
   expect(command: string, expected: object, options?: CallOptions): Promise<Record<string, unknown>>;
+  /** Starts the installed CLI with `--json`. */
+  start(command: string, env?: CallOptions['env']): ChildProcessWithoutNullStreams;
   /** Everything the CLI has printed. */
   readonly printed: readonly string[];
 }
 
 export function createUser(endpoint: Endpoint, installed: string, cwd: string): User {
   const printed: string[] = [];
+  const start: User['start'] = (command, env) =>
+    spawn(join(installed, 'node_modules/.bin/lockkeeper'), [...command.split(' '), '--json'], {
+      cwd,
+      env: { PATH: process.env['PATH'], HOME: installed, ...variablesOf(endpoint), ...env },
+    });
   return {
     printed,
+    start,
     async expect(command, expected, { env, stdin, when } = {}) {
-      const child = spawn(join(installed, 'node_modules/.bin/lockkeeper'), [...command.split(' '), '--json'], {
-        cwd,
-        env: { PATH: process.env['PATH'], HOME: installed, ...variablesOf(endpoint), ...env },
-      });
+      const child = start(command, env);
       child.stdin.end(stdin);
       let stderr = '';
       child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
