@@ -88,6 +88,12 @@ export async function acquireOrAttach(folder: string, options: { command: string
   }
 }
 
+/** Whether a live process holds the folder's lock. Takes no lock itself. */
+export async function isFolderHeld(folder: string): Promise<boolean> {
+  const lock = readLock(folder);
+  return lock !== undefined && isHeld(lock.record);
+}
+
 /** Without a process start time to detect pid reuse, checks whether the holder's port is listening. */
 async function isHeld(record: LockRecord): Promise<boolean> {
   if (record.released || !isAlive(record.pid, record.processStart)) return false;

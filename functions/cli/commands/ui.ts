@@ -1,10 +1,15 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { isFolderHeld } from '../../../infra/local/lock-file.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { checkTarget } from '../backends/check-target.ts';
+import { findStateFolder } from '../backends/local/state-folder.ts';
+import { localGit } from '../checkout/local-git.ts';
 import { declaredEnvironments } from '../checkout/plan-file.ts';
-import type { Input } from '../model/input.ts';
+import type { Input, VerdictCommand } from '../model/input.ts';
+import { Interrupted, interruptedProblem } from '../model/interrupted.ts';
 import type { CommandResult } from '../model/result.ts';
+import { withFlags } from '../output/next-command.ts';
 import { openDriftInput } from '../ui/drift-input.ts';
 import { createRoutes } from '../ui/routes.ts';
 import { startUiServer } from '../ui/server.ts';
@@ -19,11 +24,12 @@ export async function uiCommand(input: Input<never, 'port' | 'driftFile'>, conte
   if (file === undefined) await backend.read(async () => undefined);
   const routes = createRoutes({
     read: backend.read,
-    async decide(verdict, digest) {
-      await checkTarget(input, cwd, 'write');
-      const { document } = await decideCommand(verdict)({ ...input, digest }, context);
-      return document['receipt'] as RunReport;
+    decide: (verdict, digest) => decide(verdict, { ...input, digest }, context),
+    async lacksWorkers() {
+      const folder = input.stack === undefined ? findStateFolder(cwd, input.stateDir, input.sim) : undefined;
+      return folder !== undefined && !(await isFolderHeld(folder));
     },
+    remote: (await localGit(cwd))?.remote,
     flags: input,
     environments: declaredEnvironments(cwd, input.plan).declared ?? [],
     file,
@@ -36,4 +42,18 @@ export async function uiCommand(input: Input<never, 'port' | 'driftFile'>, conte
     text: () => `The Lockkeeper console is running. Press Ctrl-C to stop.\n\n  ${url}\n\nKeep this address private: it can approve plans as you.\n`,
     stopped: (signal.aborted ? Promise.resolve() : once(signal, 'abort')).then(server.close),
   };
+}
+
+async function decide(verdict: VerdictCommand, input: Input<'digest'>, context: CommandContext): Promise<RunReport> {
+  await checkTarget(input, context.cwd, 'write');
+  try {
+    return (await decideCommand(verdict)(input, context)).document['receipt'] as RunReport;
+  } catch (error) {
+    // Ctrl-C also disconnects the browser, so only the terminal can say that a run is unfinished.
+    if (error instanceof Interrupted) {
+      const { message, hint } = interruptedProblem(error);
+      context.reporter.note(withFlags(`${message} ${hint}`, input));
+    }
+    throw error;
+  }
 }

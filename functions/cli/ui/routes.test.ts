@@ -12,6 +12,7 @@ import { fire, hour, released, scanned } from '../../../test/support/harness/sca
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import type { UiClient } from '../../../test/support/ui/client.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
+import { pullRequestUrl } from './queries/overview.ts';
 import { resourceHistories } from './queries/resource-history.ts';
 
 let harness: Harness;
@@ -47,6 +48,16 @@ test('a preview links only to web addresses, and keeps them after a failed run',
   harness.provider.edit('t0', 'edited');
   await harness.release(7, 'two', lines);
   expect((await ui.get('overview')).scopes).toMatchObject([{ badge: { text: 'failed' }, latest: { links: [values[0]] } }]);
+});
+
+test.each([
+  ['git@github.com:acme/shop.git', 'pr-7', 'https://github.com/acme/shop/pull/7'],
+  ['https://kim:CANARY@github.acme.example/acme/shop', 'pr-7', 'https://github.acme.example/acme/shop/pull/7'],
+  ['git@github.com:acme/shop.git', 'branch-fix', undefined],
+  ['git@gitlab.example:acme/shop.git', 'pr-7', undefined],
+  ['', 'pr-7', undefined],
+])('with remote %j, scope %s links to %s', (remote, scope, url) => {
+  expect(pullRequestUrl(remote, scope)).toBe(url);
 });
 
 test('a failed run shows its error, dependencies and rollback', async () => {

@@ -13,7 +13,7 @@ import { approvalView, toolDiffs } from './queries/approval.ts';
 import { plainScreen, statusBadge } from './queries/display.ts';
 import { listScans, scanView } from './queries/drift.ts';
 import { driftFileHint, parseDriftFile } from './queries/drift-file.ts';
-import { overview } from './queries/overview.ts';
+import { overview, type Project } from './queries/overview.ts';
 import { receiptsView } from './queries/receipts.ts';
 import { runView } from './queries/run.ts';
 import { listScopes } from './queries/scopes.ts';
@@ -21,13 +21,13 @@ import { createSummaryCache } from './queries/summary-cache.ts';
 import type { Actions, Badge, Queries, SessionView } from './views.ts';
 
 /** What the console reads from and acts on. */
-export interface UiSource {
+export interface UiSource extends Project {
   readonly read: Backend['read'];
   /** Runs `approve` or `reject`, and returns the run's report once it pauses or finishes. */
   decide(verdict: VerdictCommand, digest: string): Promise<RunReport>;
+  /** Whether no process executes runs at the moment. Only local state can be without workers. */
+  lacksWorkers?(): Promise<boolean>;
   readonly flags: HintFlags;
-  /** Environments to show even if they have no state. */
-  readonly environments?: readonly string[];
   readonly file?: DriftInput | undefined;
 }
 
@@ -42,8 +42,8 @@ export function createRoutes(source: UiSource): Routes {
   const cache = createSummaryCache();
   const queries: Handlers<Queries> = {
     session: () => sessionView(source),
-    overview: () => read((view) => overview(view, source.environments ?? [], cache)),
-    run: (query) => read((view) => runView(view, required(query, 'run'))),
+    overview: () => read((view) => overview(view, source, cache)),
+    run: (query) => read((view) => runView(view, required(query, 'run'), source.lacksWorkers)),
     'tool-output': (query) =>
       read(async (view) => (await toolOutput({ ...view, run: required(query, 'run'), other: required(query, 'line') })).text(plainScreen)),
     approval: (query) => read((view) => approvalView(view, required(query, 'digest'))),

@@ -52,6 +52,7 @@ export interface RunSummary extends Place {
 
 export interface ScopeSummary extends Place {
   readonly isPreview: boolean;
+  readonly pullRequestUrl?: string | undefined;
   /** The time of the oldest commit in the scope's history. */
   readonly since: string | undefined;
   readonly badge: Badge;

@@ -1,4 +1,5 @@
 /** The web console in Chromium. */
+
 import { once } from 'node:events';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -6,11 +7,12 @@ import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { localTiming } from '../../../infra/constructs/timing.ts';
+import { startSim } from '../../../infra/simulator/sim.ts';
 import { runAwaitingApproval } from '../../support/harness/approvals.ts';
 import { createHarness } from '../../support/harness/harness.ts';
 import { launchBrowser } from '../../support/ui/browser.ts';
 import { serveUi } from '../../support/ui/serve.ts';
-import { caller } from '../cli-caller.ts';
+import { caller, type Running } from '../cli-caller.ts';
 import { packCli } from '../cli-package.ts';
 import { ask, planOf, removeVariable, variables } from '../production.ts';
 
@@ -59,13 +61,17 @@ async function audit(text: string): Promise<void> {
   }
 }
 
+async function addressOf({ child, ended }: Running): Promise<string> {
+  const [printed] = await Promise.race([once(child.stdout as Readable, 'data'), ended.then(({ stderr }) => [stderr])]);
+  return (JSON.parse(printed) as { url: string }).url;
+}
+
 test('the packaged CLI takes a release from approval to receipt and drift, by keyboard', async () => {
   const me = caller((await packCli(localTiming)).main);
   onTestFinished(me.remove);
   me.plan(planOf('live'));
   const ui = me.start('ui', '--sim', '--json');
-  const [printed] = await Promise.race([once(ui.child.stdout as Readable, 'data'), ui.ended.then(({ stderr }) => [stderr])]);
-  const { url } = JSON.parse(printed) as { url: string };
+  const url = await addressOf(ui);
   // Ages follow the server's clock.
   await page.clock.setSystemTime(Date.now() - 2 * 86_400_000);
   await page.goto(url);
@@ -103,6 +109,30 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   expect(await ui.ended).toMatchObject({ exit: 0 });
   await press('link', 'Runs');
   await see('The console is not responding');
+});
+
+test('a console follows a run in another process, and both say when Ctrl-C interrupts it', async () => {
+  const me = caller((await packCli(localTiming)).main);
+  onTestFinished(me.remove);
+  const sim = await startSim();
+  onTestFinished(() => sim.stop());
+  const secrets = { PAYMENT_DSN: 'a-payment-dsn', NEON_API_KEY: 'a-neon-key', VERCEL_TOKEN: 'a-vercel-token' };
+  Object.assign(me.environment, { NEON_API_URL: sim.urls.neon, VERCEL_API_URL: sim.urls.vercel, ...secrets });
+  me.plan(planOf('live'));
+  const { run } = (await me.json('apply', '--env', 'production')).document;
+  sim.control.rule({ provider: 'neon', on: 'POST /projects/*/branches', hold: true });
+  const applying = me.start('ui', '--json');
+  await page.goto(await addressOf(applying));
+  await press('link', 'Review');
+  await press('button', 'Approve');
+  await press('button', 'Approve plan');
+  await sim.control.untilHeld();
+
+  await page.goto((await addressOf(me.start('ui', '--json'))).replace('#/', `#/runs/${run}`));
+  await see('1 running');
+  applying.child.kill('SIGINT');
+  expect((await applying.ended).stderr).toContain(`Stopped waiting for run ${run}`);
+  await see('No process is working on this run');
 });
 
 test('markup in a plan stays text, and the plan can be rejected [SEC-162]', async () => {

@@ -1,7 +1,9 @@
+import { scopeOwner } from '../../../../shared/plan/scope.ts';
 import { listPendingApprovals, type PendingApproval } from '../../../../shared/store/approvals/find-request.ts';
 import { freezeText } from '../../../../shared/store/freezes/active-freeze.ts';
 import { latestRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import type { State } from '../../backends/backend.ts';
+import { remoteAddress } from '../../checkout/repository.ts';
 import { toListedApproval } from '../../output/approval-list.ts';
 import { listFreezes } from '../../output/freeze-list.ts';
 import type { OverviewView } from '../views.ts';
@@ -10,7 +12,15 @@ import { listScans } from './drift.ts';
 import { listLiveScopes } from './scopes.ts';
 import type { SummaryCache } from './summary-cache.ts';
 
-export async function overview(state: State, declared: readonly string[], cache: SummaryCache): Promise<OverviewView> {
+/** What the checkout adds to the stored state. */
+export interface Project {
+  /** Environments to show even if they have no state. */
+  readonly environments?: readonly string[];
+  /** The URL of the git remote. */
+  readonly remote?: string | undefined;
+}
+
+export async function overview(state: State, { environments = [], remote = '' }: Project, cache: SummaryCache): Promise<OverviewView> {
   const { store, repository } = state;
   const [runs, pending, scopes, scans] = await Promise.all([
     latestRuns(store, repository.id),
@@ -19,17 +29,24 @@ export async function overview(state: State, declared: readonly string[], cache:
     listScans(state, cache),
   ]);
   const approvals = pending.map(approvalSummary);
-  const known = [...declared, ...[...scopes, ...runs, ...approvals, ...scans].map(({ environment }) => environment)];
+  const known = [...environments, ...[...scopes, ...runs, ...approvals, ...scans].map(({ environment }) => environment)];
   const freezes = await listFreezes(store, repository.id, known);
   return {
     repository: `${repository.owner}/${repository.name}`,
     environments: [...new Set([...known, ...freezes.map(({ environment }) => environment)])].sort(),
-    scopes,
+    scopes: scopes.map((summary) => ({ ...summary, pullRequestUrl: pullRequestUrl(remote, summary.scope) })),
     approvals,
     freezes: freezes.map((freeze) => ({ environment: freeze.environment, text: freezeText(freeze) })),
     scans,
     runs: runs.map(runSummary),
   };
+}
+
+/** Only for hosts that are named like GitHub, because other hosts use other paths. */
+export function pullRequestUrl(remote: string, scope: string): string | undefined {
+  const [address, owner] = [remoteAddress(remote), scopeOwner(scope)];
+  const isGitHub = /^(github(\.[\w-]+)*\.[a-z]+|[\w-]+\.ghe\.com)(\/[\w.-]+){2}$/.test(address);
+  return isGitHub && typeof owner === 'object' && 'pullRequest' in owner ? `https://${address}/pull/${owner.pullRequest}` : undefined;
 }
 
 function approvalSummary(pending: PendingApproval): OverviewView['approvals'][number] {

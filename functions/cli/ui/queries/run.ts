@@ -13,14 +13,18 @@ import { findRun } from '../../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../../shared/store/runs/run-log.ts';
 import { readLinesOfRound } from '../../../../shared/store/runs/run-store.ts';
 import type { View } from '../../commands/view.ts';
-import { reportWithFlags } from '../../output/next-command.ts';
+import { Interrupted, interruptedProblem } from '../../model/interrupted.ts';
+import { reportWithFlags, withFlags } from '../../output/next-command.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { Badge, LineView, RunView } from '../views.ts';
 import { changeTone, fieldView, isRunning, pairsOf, problemView, runSummary } from './display.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */
-export async function runView({ store, repository, flags }: View, wanted: string): Promise<RunView> {
+export async function runView({ store, repository, flags }: View, wanted: string, lacksWorkers?: () => Promise<boolean>): Promise<RunView> {
+  // Checked on both sides of the read, because a command may start or finish meanwhile.
+  const lackedWorkers = await lacksWorkers?.();
   const run = await findRun(store, repository.id, wanted);
+  const isInterrupted = lackedWorkers && isRunning(run) && (await lacksWorkers?.());
   const [lines, events, report] = await Promise.all([
     readLinesOfRound(store.table, run),
     readLog(store, run.id),
@@ -32,12 +36,18 @@ export async function runView({ store, repository, flags }: View, wanted: string
     ...runSummary(run),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
     summary: report && outcomeOf(report).title,
-    lines: report ? report.lines.map((line) => reportedLine(line, report, byId.get(line.id))) : liveLines(run, lines),
+    lines: report ? report.lines.map((line) => reportedLine(line, report, byId.get(line.id))) : liveLines(run, lines, !isInterrupted),
     problems: problem && !report?.lines.some((line) => isProblemOf(line, problem)) ? everyProblem(problem).map(problemView) : [],
     notes: report ? notesOf(report) : [],
     events: [{ at: run.startedAt, event: 'created', round: 1 } as const, ...events.filter(({ event }) => event !== 'created')].map(eventView),
+    ...(isInterrupted && interruption(run, flags)),
   };
 }
+
+const interruption = ({ id }: Run, flags: View['flags']): Pick<RunView, 'badge' | 'notes'> => ({
+  badge: { text: 'interrupted', tone: 'warn' },
+  notes: [withFlags(`No process is working on this run. ${interruptedProblem(new Interrupted(id)).hint}`, flags)],
+});
 
 const tones = { bad: 'bad', open: 'warn', done: 'good', same: 'neutral' } as const;
 
@@ -51,11 +61,12 @@ const dependenciesOf = (line: RunLine, kind: RunKind | undefined): readonly stri
 const hasToolOutput = (line: RunLine | undefined): boolean => [line?.result, line?.applied].some((result) => result?.stack?.words ?? result?.stack?.diff);
 
 /** Shows only statuses and error codes. Until the round's report is written, one line's text may hold a secret that only another line knows. */
-function liveLines(run: Run, lines: readonly RunLine[]): LineView[] {
+function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): LineView[] {
   const queued = new Set(lines.flatMap(({ result, spec }) => (result ? [] : spec.dependants)));
   const unfinished = (id: string): Badge => {
     if (!isRunning(run)) return { text: 'not run', tone: 'neutral' };
-    return queued.has(id) ? { text: 'queued', tone: 'neutral' } : { text: 'running', tone: 'info' };
+    if (queued.has(id)) return { text: 'queued', tone: 'neutral' };
+    return hasWorkers ? { text: 'running', tone: 'info' } : { text: 'interrupted', tone: 'warn' };
   };
   return lines.filter(isPlanLine).map((line) => {
     const { spec, result, applied } = line;

@@ -130,8 +130,8 @@ function Legend({ blocks }: Pick<DriftView, 'blocks'>): VNode {
         ))}
       </ul>
       <p>
-        Filled cards were compared with live resources. Dashed cards come from stored state or an ownership check. Values read expected → live; to reveal one
-        that is not shown, scan or ingest with <code>{'--show <type#path>'}</code>.
+        Filled cards come from a read of live resources, dashed cards from stored state or an ownership check. Values read expected → live. A stack’s values
+        appear only if <code>drift.show</code> or <code>--show</code> lists them.
       </p>
     </div>
   );

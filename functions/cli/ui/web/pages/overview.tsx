@@ -212,19 +212,24 @@ const Previews = ({ previews }: { previews: readonly ScopeSummary[] }): VNode =>
   </Panel>
 );
 
-const Preview = ({ latest, since, badge, ...place }: ScopeSummary): VNode => (
+const ExternalLinks = ({ links }: { links: readonly string[] }): VNode => (
+  <>
+    {links.length === 0 && '–'}
+    {links.map((link) => (
+      <a key={link} class="external" href={link} target="_blank" rel="noreferrer">
+        {link.replace(/^https:\/\/|\/$/g, '')}
+      </a>
+    ))}
+  </>
+);
+
+const Preview = ({ pullRequestUrl, latest, since, badge, ...place }: ScopeSummary): VNode => (
   <tr>
     <td>
       <a href={receiptsLink(place)}>{placeText(place)}</a>
     </td>
     <td data-label="Links">
-      {latest?.links.length
-        ? latest.links.map((link) => (
-            <a key={link} class="external" href={link} target="_blank" rel="noreferrer">
-              {link.replace(/^https:\/\/|\/$/g, '')}
-            </a>
-          ))
-        : '–'}
+      <ExternalLinks links={[...(latest?.links ?? []), ...(pullRequestUrl ? [pullRequestUrl] : [])]} />
     </td>
     <td data-label="Resources">{latest?.managed}</td>
     <td data-label="Created">{since && <Age at={since} />}</td>
