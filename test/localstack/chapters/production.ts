@@ -79,14 +79,13 @@ export const production = (checkout: Checkout, ada: Person, grace: Person): Chap
     page.step('ada runs lockkeeper runs, log and receipt', 'They show the run, its events and an intact receipt chain');
 
     await rejected(checkout, ada, grace);
-    page.step('ada rejects the next plan, then retries the run', 'The first run ends as rejected; the retry requests approval again, and grace approves it');
-
-    await releaseThroughAgent(checkout, ada, grace);
-    page.step('grace’s agent requests a release through lockkeeper mcp', 'ada runs the command that the agent hands over, and the agent reads the receipt');
     page.step(
       'ada rejects the next plan, then retries the run',
       'The first run ends as rejected; the retry requests approval again, and grace approves it in the web console',
     );
+
+    await releaseThroughAgent(checkout, ada, grace);
+    page.step('grace’s agent requests a release through lockkeeper mcp', 'ada runs the command that the agent hands over, and the agent reads the receipt');
     await untilIdle(context);
   },
 });

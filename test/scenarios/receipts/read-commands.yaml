@@ -7,7 +7,7 @@ steps:
   - command: runs
     expect: { exit: 0, says: complete, requests: 0 }
   - command: log $run
-    expect: { exit: 0, says: ["prepared: 1 lines", "settled: complete"], requests: 0 }
+    expect: { exit: 0, says: ["prepared: 1 line", "settled: complete"], requests: 0 }
   - command: receipt $run
     expect: { exit: 0, says: ["Clerk redirect https://feat.acme.example/", "1 resource managed"], requests: 0 }
   - command: receipt 0000000000
