@@ -3,7 +3,7 @@ import type { RequestOptions } from 'node:http';
 import type { LookupFunction } from 'node:net';
 import { LockkeeperError } from '../../errors/error.ts';
 import { type ProxySettings, proxyFor } from '../../policy/proxy-settings.ts';
-import { nonPublicHostKind, nonPublicKind } from '../../policy/public-address.ts';
+import { nonPublicHint, nonPublicHostKind, nonPublicKind } from '../../policy/public-address.ts';
 import type { Fetch } from './exchange.ts';
 import { directFetch, fetchFailure, nodeRequest } from './node-request.ts';
 import { tunnel } from './tunnel.ts';
@@ -63,5 +63,5 @@ function checkedLookup(resolve: Resolve, checkAddress: typeof nonPublicKind): Lo
 function denied(host: string, kind: string, address?: string): LockkeeperError {
   const which = address === undefined || address === host ? `is ${kind}` : `resolves to ${address}, which is ${kind}`;
   const message = `The host \`${host}\` ${which}. Lockkeeper connects only to public addresses, regardless of policy.`;
-  return new LockkeeperError({ code: 'POLICY_DENIED', message, details: { host, kind } });
+  return new LockkeeperError({ code: 'POLICY_DENIED', message, hint: nonPublicHint, details: { host, kind } });
 }
