@@ -10,7 +10,7 @@ import { envelopeWithFlags, problemWithFlags } from '../output/next-command.ts';
 import { createCallReporter, type SendProgress } from './call-reporter.ts';
 import type { Page, Pages } from './pages.ts';
 import { buildToolInput } from './tool-input.ts';
-import type { ToolName } from './tools.ts';
+import { type ToolName, tools } from './tools.ts';
 
 /** What all calls to one server share. */
 export interface ServerState {
@@ -35,7 +35,8 @@ export async function callTool(call: ToolCall, server: ServerState): Promise<Cal
   // stdin and stdout carry the protocol, so commands do not get them.
   const { cwd, environment, redactor, log, version } = server.context;
   const reporter = createCallReporter(server.context, call.sendProgress);
-  const page = await runCommand(call, server, { cwd, environment, redactor, log, version, reporter, signal: call.signal });
+  const readOnly = tools[call.tool].effect !== 'writes-providers';
+  const page = await runCommand(call, server, { cwd, environment, redactor, log, version, reporter, readOnly, signal: call.signal });
   const notes = [...reporter.end()];
   if (!page.ok && needsPerson.has(page.error.code)) notes.push('This needs a person. Give them the suggested command, and do not run it yourself.');
   if (page.truncated) notes.push('This result is incomplete. To read on, call show with a cursor from `truncated`.');

@@ -3,12 +3,9 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { listTools, tools } from './tools.ts';
 
-it.each([
-  [{ stack: 'Lockkeeper' }, ['apply']],
-  [{}, ['plan', 'apply', 'drift']],
-])('with %j, marks every tool read-only except %j', (target, writers) => {
+it.each([{ stack: 'Lockkeeper' }, {}])('with %j, marks every tool read-only except apply', (target) => {
   const listed = listTools({ sim: false, local: false, stateDir: '.lockkeeper', ...target });
-  expect(listed.filter(({ annotations }) => !annotations?.readOnlyHint).map(({ name }) => name)).toEqual(writers);
+  expect(listed.filter(({ annotations }) => !annotations?.readOnlyHint).map(({ name }) => name)).toEqual(['apply']);
   for (const { inputSchema } of listed) expect(inputSchema).toMatchObject({ type: 'object', additionalProperties: false });
 });
 

@@ -115,14 +115,12 @@ function toJsonSchema(schema: z.ZodObject): Tool['inputSchema'] {
 
 export function listTools({ stack }: Target): Tool[] {
   return Object.entries<ToolSpec>(tools).map(([tool, { title, description, effect, input }]) => {
-    // A local run starts the workers, which also process whatever an earlier command left queued.
-    const resumesRuns = effect === 'reads-providers' && stack === undefined;
-    const writes = effect === 'writes-providers' || resumesRuns;
+    const writes = effect === 'writes-providers';
     const isOffline = effect === 'reads-files' || (effect === 'reads-state' && stack === undefined);
     return {
       name: tool,
       title,
-      description: resumesRuns ? `${description} Changes nothing itself, but first resumes any unfinished local run.` : description,
+      description,
       inputSchema: toJsonSchema(input),
       outputSchema: toJsonSchema(envelope),
       annotations: { readOnlyHint: !writes, destructiveHint: writes, idempotentHint: !writes, openWorldHint: !isOffline },

@@ -26,6 +26,8 @@ export interface SqliteQueues extends Queues {
   readonly sent: EventEmitter<Record<QueueName, []>>;
   /** Takes up to `limit` visible messages and hides them. */
   receive(queue: QueueName, limit: number, hiddenSeconds: number): Promise<Delivery[]>;
+  /** Makes `receive` pass over the messages that are queued now, for as long as `condition` holds. */
+  skipBacklogWhile(condition: () => boolean): void;
   /** Does nothing if the message has been delivered again meanwhile. */
   defer(delivery: Delivery, seconds: number): Promise<void>;
   remove(delivery: Delivery): Promise<void>;
@@ -35,11 +37,13 @@ export function sqliteQueues(database: Database, clock: Pick<Clock, 'now'>): Sql
   const { sql, commit } = database;
   const sent: SqliteQueues['sent'] = new EventEmitter();
   const after = (seconds: number): number => Math.ceil(clock.now() + seconds * 1000);
+  let lastSkipped = (): number => 0;
   const firstVisible = (queue: QueueName): Delivery | undefined =>
     sql<Delivery>(
-      'SELECT id, body, receives + 1 AS receives FROM messages WHERE queue = ? AND visible_at <= ? ORDER BY visible_at, id LIMIT 1',
+      'SELECT id, body, receives + 1 AS receives FROM messages WHERE queue = ? AND visible_at <= ? AND id > ? ORDER BY visible_at, id LIMIT 1',
       queue,
       after(0),
+      lastSkipped(),
     )[0];
   const remove = ({ id }: Delivery): void => void sql('DELETE FROM messages WHERE id = ?', id);
 
@@ -71,6 +75,10 @@ export function sqliteQueues(database: Database, clock: Pick<Clock, 'now'>): Sql
     lines: (messages, delaySeconds) => send('lines', messages, delaySeconds),
     // Reading first keeps an idle poll from taking the write lock.
     receive: async (queue, limit, hiddenSeconds) => (firstVisible(queue) ? commit(() => take(queue, limit, hiddenSeconds)) : []),
+    skipBacklogWhile(condition) {
+      const last = sql<{ id: number | null }>('SELECT max(id) AS id FROM messages')[0]?.id ?? 0;
+      lastSkipped = () => (condition() ? last : 0);
+    },
     defer: ({ id, receives }, seconds) =>
       commit(() => void sql('UPDATE messages SET visible_at = ? WHERE id = ? AND receives = ?', after(seconds), id, receives)),
     remove: (delivery) => commit(() => remove(delivery)),

@@ -1,6 +1,6 @@
 /** The local backend in a long-lived process. test/e2e/cli-folder.test.ts covers separate processes. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -16,6 +16,7 @@ import { createLocalLog } from './store.ts';
 import { storedSecretSource } from './workers/stored-secrets.ts';
 
 const plan = 'release.plan.yaml';
+const target = { command: 'apply', stateDir: 'state', sim: false, local: false };
 
 async function project(policy = 'version: 1') {
   const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-backend-'));
@@ -35,7 +36,7 @@ async function project(policy = 'version: 1') {
     log: (text) => void logged.push(text),
     version: 'test',
   };
-  const backend = createLocalBackend({ command: 'apply', stateDir: 'state', sim: false, local: false }, context);
+  const backend = createLocalBackend(target, context);
   const apply = async (pr: number): Promise<string> => (await backend.run({ intent: 'apply', plan, pr, options: { reconcile: false } })).report.status;
   return { sim, context, backend, apply, notes, logged, isLocked: () => readLock(join(cwd, 'state'))?.record.released === false };
 }
@@ -59,6 +60,29 @@ it('runs overlapping calls, and is not disturbed by one that throws', async () =
   const failing = backend.write('operate', () => Promise.reject(new Error('refused'))).catch((error: Error) => error.message);
   expect(await Promise.all([failing, apply(1), apply(2), apply(3)])).toEqual(['refused', 'complete', 'complete', 'complete']);
   expect([await apply(1), isLocked()]).toEqual(['complete', false]);
+});
+
+it('leaves an interrupted apply alone for a read-only caller, and resumes it when a writer joins', async () => {
+  const { sim, context, backend } = await project();
+  appendFileSync(join(context.cwd, plan), '  - { id: later, adapter: clerk, op: redirect_allow, url: "https://later.example.test/", depends_on: [url] }\n');
+  const request = { intent: 'apply', plan, pr: 1, options: { reconcile: false } } as const;
+  const cancel = new AbortController();
+  // Progress is cleared just before the workers stop, so the second line stays queued.
+  const reporter = { ...context.reporter, progress: { show: () => undefined, clear: () => void sim.control.release() } };
+  sim.control.rule({ provider: 'clerk', on: 'POST /redirect_urls', hold: true });
+  const interrupted = createLocalBackend(target, { ...context, reporter, signal: cancel.signal }).run(request);
+  await sim.control.untilHeld();
+  cancel.abort();
+  await expect(interrupted).rejects.toThrow();
+
+  const reader = createLocalBackend(target, { ...context, readOnly: true });
+  const { report } = await reader.run({ ...request, intent: 'plan' });
+  expect(report.lines).toMatchObject([{ status: 'unchanged' }, { status: 'create' }]);
+  expect((await reader.scan({ plan, pr: 1, checkLines: () => undefined })).run.phase).toBe('done');
+  expect(sim.writes()).toHaveLength(1);
+
+  const joined = await reader.write('operate', () => backend.run({ ...request, wait: true }));
+  expect([joined.report.status, sim.writes().length]).toEqual(['complete', 2]);
 });
 
 it.each([

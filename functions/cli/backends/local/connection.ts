@@ -11,6 +11,8 @@ export interface Connection {
   readonly store: LocalStore;
   /** When this process started its workers, in epoch ms. Undefined while another process runs them. @throws if the workers or a takeover failed. */
   workingSince(): number | undefined;
+  /** Lets the workers also process what earlier commands left unfinished. */
+  resumeBacklog(): void;
   /** `drain` first waits for attached commands and queued control steps. After `abandon`, an attached command takes over. */
   close(how: 'drain' | 'abandon'): Promise<void>;
 }
@@ -26,13 +28,17 @@ export async function connect(options: WorkerOptions & { readonly command: strin
   let takeover: Promise<void> | undefined;
   let failure: unknown;
   let closing = false;
+  let readOnly = context.readOnly === true;
+  // An attached command may be waiting for one of the unfinished runs.
+  const skipsBacklog = (): boolean => readOnly && !(lock.held && lock.attached() > 0);
+  store.queues.skipBacklogWhile(skipsBacklog);
   const fail = (error: unknown): void => {
     failure ??= error;
   };
 
   async function join(): Promise<void> {
     if (lock.held) {
-      workers = await startWorkers(store, options, context, fail);
+      workers = await startWorkers(store, options, context, { onError: fail, skipsBacklog });
       return lock.share(handshake);
     }
     note(`Using the workers of \`${lock.holder.command}\` (process ${lock.holder.pid}), with the credentials of that process.`);
@@ -67,6 +73,9 @@ export async function connect(options: WorkerOptions & { readonly command: strin
   return {
     store,
     close,
+    resumeBacklog() {
+      readOnly = false;
+    },
     workingSince() {
       if (failure !== undefined) throw failure;
       return workers?.since;

@@ -118,13 +118,13 @@ export async function confirmManualStep(selector: Selector, line: string, contex
 /** Opens the storage and finishes interrupted runs before calling `use`. */
 function withResumedState<T>(
   { folder }: Checkout,
-  { storage, reporter, signal }: LocalContext,
+  { storage, reporter, signal, readOnly }: LocalContext,
   use: (sessions: RecoverableSession, polling: PollOptions) => Promise<T>,
 ): Promise<T> {
   return storage.write(folder, async (sessions) => {
     const polling = { progress: reporter.progress, signal, everyMs: localPollMs };
     throwIfInterrupted(signal);
-    await resumeInterruptedRuns(sessions, polling, reporter.note);
+    if (!readOnly) await resumeInterruptedRuns(sessions, polling, reporter.note);
     return use(sessions, polling);
   });
 }

@@ -51,6 +51,7 @@ export function createStorage(options: StorageOptions, context: Context): LocalS
       let ending: 'drain' | 'abandon' = 'abandon';
       try {
         connection = await shared.opening;
+        if (!context.readOnly) connection.resumeBacklog();
         const result = await use(sessionsOn(connection, isFirst));
         ending = 'drain';
         return result;

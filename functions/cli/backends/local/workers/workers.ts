@@ -23,11 +23,18 @@ export interface Workers {
   stop(): Promise<void>;
 }
 
+interface WorkerHooks {
+  /** Receives failures of the queues, not of jobs. */
+  readonly onError: (error: unknown) => void;
+  /** Suspends the sweep, which would wake unfinished runs. */
+  readonly skipsBacklog: () => boolean;
+}
+
 const graceMs = 5_000;
 const sweepEveryMs = 15 * 60_000;
 
-/** Runs the deployed queue handlers and the sweep in this process. `onError` receives failures of the queues, not of jobs. */
-export async function startWorkers(store: LocalStore, options: WorkerOptions, context: Context, onError: (error: unknown) => void): Promise<Workers> {
+/** Runs the deployed queue handlers and the sweep in this process. */
+export async function startWorkers(store: LocalStore, options: WorkerOptions, context: Context, { onError, skipsBacklog }: WorkerHooks): Promise<Workers> {
   const since = store.clock.now();
   const ports = await openJobPorts(store, options, context);
   const open = async () => ports.create();
@@ -49,7 +56,9 @@ export async function startWorkers(store: LocalStore, options: WorkerOptions, co
     }),
     consume(store.queues, { ...common, queue: 'dead', concurrency: 2, handler: (requeue) => withTimeLimit(deadLetterJob(ports.create, requeue, log), store) }),
   ];
-  const sweep = setInterval(() => runPeriodicTasks(store).catch((error: unknown) => context.log('the sweep failed', error)), sweepEveryMs);
+  const sweep = setInterval(() => {
+    if (!skipsBacklog()) runPeriodicTasks(store).catch((error: unknown) => context.log('the sweep failed', error));
+  }, sweepEveryMs);
   return {
     since,
     drain: () => withinGrace(control.idle()),
