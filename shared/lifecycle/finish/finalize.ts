@@ -190,7 +190,11 @@ async function recordReceiptAndEnd(
       : withCommit(head.history, run.commit, report.finishedAt);
   const path = scopePath(runAddress(run));
   const snapshot = ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
-  const author = run.triggeredBy === undefined ? {} : { triggeredBy: ports.redactor.mask(run.triggeredBy) };
+  const {
+    triggeredBy,
+    options: { localUser },
+  } = run;
+  const author = ports.redactor.maskJson({ ...(triggeredBy && { triggeredBy }), ...(localUser && { localUser }) });
   const stored = await storeReceipt(
     ports,
     { path, scope },

@@ -62,6 +62,8 @@ export interface RunOptions {
   readonly busy: 'wait' | 'fail';
   /** The installation that this run bypassed with `--local`. */
   readonly beside?: string;
+  /** The operating system user who started a local run. It is not a GitHub login, so approval rules ignore it. */
+  readonly localUser?: string;
 }
 
 /** The item `RUN#<id>` / `META`. */

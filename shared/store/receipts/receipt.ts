@@ -7,6 +7,8 @@ export interface Receipt extends RunReport {
   readonly fence: number;
   /** GitHub login of the user who started the run. Absent for local and scheduled runs, and in older receipts. */
   readonly triggeredBy?: string;
+  /** The operating system user who started a local run. */
+  readonly localUser?: string;
   readonly ledger: readonly LedgerLine[];
   readonly history: Head['history'];
   /** Set if the scope was destroyed and has not been applied since. Recovery restores it. */

@@ -6,7 +6,7 @@ import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from './create-run.ts';
 
-interface UndoOptions {
+interface UndoOptions extends Pick<RunOptions, 'localUser'> {
   readonly busy?: RunOptions['busy'];
   /** Also restore the values that the run updated. */
   readonly restore?: boolean | undefined;
@@ -17,7 +17,7 @@ interface UndoOptions {
  * unless `restore` is set. Protected environments require approval.
  * @throws LockkeeperError RUN_NOT_OVER; USAGE if `run` is not an apply.
  */
-export function buildUndoRun(run: Run, { busy = 'wait', restore }: UndoOptions = {}): NewRun {
+export function buildUndoRun(run: Run, { busy = 'wait', restore, localUser }: UndoOptions = {}): NewRun {
   const short = run.id.slice(0, 12);
   if (!hasEnded(run)) {
     const message = `Run ${short} cannot be undone because it has not ended (${phaseLabels[run.phase]}).`;
@@ -29,7 +29,7 @@ export function buildUndoRun(run: Run, { busy = 'wait', restore }: UndoOptions =
   }
   const { repository, plan, environment, scope, commit, branch, pullRequest } = run;
   const { name, path } = plan;
-  const options = { busy, confirmed: true, undo: run.id, ...(restore && { restore }) } as const;
+  const options = { busy, confirmed: true, undo: run.id, ...(restore && { restore }), ...(localUser && { localUser }) } as const;
   const where = { repository, plan: { name, path }, environment, scope, commit, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
   return { intent: 'prune', ...where, options };
 }

@@ -1,7 +1,7 @@
 /** The local backend in a long-lived process. test/e2e/cli-folder.test.ts covers separate processes. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { readLock } from '../../../../infra/local/lock/lock-record.ts';
@@ -10,7 +10,9 @@ import { startSim } from '../../../../infra/simulator/sim.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { ledgerKey } from '../../../../shared/table/keys.ts';
+import { defaultPlanName } from '../../checkout/plan-name.ts';
 import type { Context } from '../../model/context.ts';
+import { receiptsView } from '../../ui/queries/receipts.ts';
 import { createLocalBackend } from './backend.ts';
 import { createLocalLog } from './store.ts';
 import { storedSecretSource } from './workers/stored-secrets.ts';
@@ -55,6 +57,17 @@ it('commits the intent before the request, and lets the first caller leave while
   expect([await applying, isLocked()]).toEqual(['complete', false]);
 });
 
+it('names the user in the receipts of an apply, a retry and an undo', async () => {
+  const { backend } = await project();
+  const { report } = await backend.run({ intent: 'apply', plan, pr: 1, options: { reconcile: false } });
+  await backend.write('operate', async (writer) => {
+    const run = { ...(await writer.waitForRun(report.run)), options: { busy: 'fail', localUser: 'another' } } as const;
+    for (const intent of ['retry', 'undo'] as const) await writer.waitForRun(await writer.submit(run, { intent }));
+  });
+  const { receipts } = await backend.read((state) => receiptsView(state, { plan: defaultPlanName, environment: 'preview', scope: 'pr-1' }));
+  expect(receipts.map(({ by }) => by)).toEqual(Array(3).fill(userInfo().username));
+});
+
 it('runs overlapping calls, and is not disturbed by one that throws', async () => {
   const { backend, apply, isLocked } = await project();
   const failing = backend.write('operate', () => Promise.reject(new Error('refused'))).catch((error: Error) => error.message);
@@ -78,7 +91,7 @@ it('leaves an interrupted apply alone for a read-only caller, and resumes it whe
   const reader = createLocalBackend(target, { ...context, readOnly: true });
   const { report } = await reader.run({ ...request, intent: 'plan' });
   expect(report.lines).toMatchObject([{ status: 'unchanged' }, { status: 'create' }]);
-  expect((await reader.scan({ plan, pr: 1, checkLines: () => undefined })).run.phase).toBe('done');
+  expect((await reader.scan({ plan, pr: 1, line: undefined, checkLines: () => undefined })).run.phase).toBe('done');
   expect(sim.writes()).toHaveLength(1);
 
   const joined = await reader.write('operate', () => backend.run({ ...request, wait: true }));

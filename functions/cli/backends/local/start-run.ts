@@ -37,7 +37,7 @@ import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
-import { attribution, localUser } from './writer.ts';
+import { attribution, localUser, runAuthor } from './writer.ts';
 
 interface LocalContext extends Context {
   readonly storage: LocalStorage;
@@ -63,7 +63,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     if (declared && !(await readHead(store.table, scope))) assertEnvironmentDeclared({ environments: declared }, release.environment);
     const busy = intent === 'plan' || intent === 'recover' ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
     const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
-    const options: RunOptions = { ...request.options, busy, ...(bypassed === undefined ? {} : { beside: bypassed }) };
+    const options: RunOptions = { ...request.options, ...runAuthor(), busy, ...(bypassed === undefined ? {} : { beside: bypassed }) };
     const warnings = await stateWarnings(store, { ...target, command: intent }, { repository: release.repository.id, scope, environment });
     const key = store.ids.fresh();
     if (override) await recordOverrideForRun(store, scope, key, runIdOf(key, { plan: { name: defaultPlanName }, environment: release.environment }), override);

@@ -6,7 +6,7 @@ import { cancelRun } from '../../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
-import type { Run } from '../../../../shared/model/run/run.ts';
+import type { Run, RunOptions } from '../../../../shared/model/run/run.ts';
 import { isCancelled } from '../../../../shared/model/run/run.ts';
 import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
@@ -27,6 +27,15 @@ import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { localPollMs } from './storage.ts';
 
 export const localUser = () => ({ name: userInfo().username, through: 'machine' }) as const;
+
+/** The run option that names the user. A container's user may have only a number. */
+export function runAuthor(): Pick<RunOptions, 'localUser'> {
+  try {
+    return { localUser: localUser().name };
+  } catch {
+    return { localUser: `uid ${process.getuid?.()}` };
+  }
+}
 
 /** Records who made a change and when, under a fresh idempotency key. */
 export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start: ids.fresh(), at: new Date(clock.now()).toISOString() });
@@ -55,7 +64,8 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
         return run.id;
       }
       const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope(run), note);
-      return intent === 'undo' ? undoRun(store(), run, { busy, restore }) : retryRun(store(), { ...run, options: { ...run.options, busy } });
+      const options = { busy, ...runAuthor() };
+      return intent === 'undo' ? undoRun(store(), run, { ...options, restore }) : retryRun(store(), { ...run, options: { ...run.options, ...options } });
     },
     async withdraw(digest) {
       const run = await withdrawDecisionByDigest(store(), repository.id, digest, localUser());

@@ -46,7 +46,7 @@ export async function approvalView(view: View, wanted: string): Promise<Approval
     previous: report && (await previousPlan(view, digest, report)),
     details: [
       ...pairsOf({
-        'Started by': run?.triggeredBy,
+        'Started by': run?.triggeredBy ?? run?.options.localUser,
         Approvers: question && (flags.stack === undefined ? 'You, as the local user' : approversText(question)),
         Approvals: question && approvalsText(question),
       }),

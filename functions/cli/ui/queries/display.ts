@@ -41,7 +41,7 @@ export const runSummary = (run: Run): RunSummary => ({
   kind: runKindOf(run),
   commit: run.commit,
   startedAt: run.startedAt,
-  by: run.options.ticked?.by ?? run.triggeredBy,
+  by: run.options.ticked?.by ?? run.triggeredBy ?? run.options.localUser,
   badge: runBadge(run),
   digest: run.question?.digest,
 });
