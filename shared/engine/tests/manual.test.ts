@@ -80,7 +80,7 @@ test('a failure after a step was done rolls back what the run made, and leaves t
   on.provider.faults.fail((call) => call.name === 'y', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'no' }), 10);
   await confirmed(on);
   expect(await on.run(run.id)).toMatchObject({ outcome: 'failed' });
-  expect(await on.statuses(run.id)).toEqual({ a: 'unchanged', invite: 'applied', b: 'failed' });
+  expect(await on.statuses(run.id)).toEqual({ a: 'rolled_back', invite: 'applied', b: 'failed' });
   expect(on.provider.names()).toEqual([]);
   expect((await readLedgerLine(on.memory.table, scopeOf(7), 'invite'))?.entries).toMatchObject([{ manual: { by: 'kim' } }]);
 });
