@@ -33,8 +33,8 @@ export const leaseTimeout = ({ wait, waitTimeout }: Pick<Invocation, 'wait' | 'w
   wait ? { leaseSeconds: waitTimeout ?? defaultWaitSeconds } : {};
 
 const defaultPollMs = 100;
-/** Counting reads every line, so a run of over 1,000 lines is counted proportionally less often. */
-const countEveryMs = 1_000;
+/** Counting reads every line, so a large run is counted less often. */
+const countEveryMs = (lines: number): number => Math.max(1_000, 2 * lines);
 const wakeEveryMs = 1_000;
 
 export const isPausedOrDone = ({ phase }: Pick<Run, 'phase'>): boolean => phase === 'done' || phase === 'waiting' || phase === 'awaiting';
@@ -80,7 +80,7 @@ export async function pollRun(
       woken = Date.now();
       await queueStep(session.store, run);
     }
-    if (Date.now() - counted > Math.max(countEveryMs, lineCount) || countedPhase !== `${run.round} ${run.phase}`) {
+    if (Date.now() - counted > countEveryMs(lineCount) || countedPhase !== `${run.round} ${run.phase}`) {
       const lines = await linesOfPhase(session, run);
       lineCount = lines.length;
       counted = Date.now();

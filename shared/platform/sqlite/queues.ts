@@ -57,7 +57,9 @@ export function sqliteQueues(database: Database, clock: Pick<Clock, 'now'>): Sql
 
   function take(queue: QueueName, limit: number, hiddenSeconds: number): Delivery[] {
     const taken: Delivery[] = [];
-    for (let next = firstVisible(queue); next && taken.length < limit; next = firstVisible(queue)) {
+    while (taken.length < limit) {
+      const next = firstVisible(queue);
+      if (!next) break;
       if (next.receives <= maxReceives[queue]) {
         sql('UPDATE messages SET receives = ?, visible_at = ? WHERE id = ?', next.receives, after(hiddenSeconds), next.id);
         taken.push(next);
