@@ -23,12 +23,12 @@ it('does not let details overwrite the code, message or hint', () => {
   expect(failureEnvelope(null, problem)).toEqual({ ok: false, command: null, error: { holder: 'r', code: 'LOCK_HELD', message: 'm', hint: 'h' } });
 });
 
-it('includes the error’s position', () => {
+it('includes the error’s position, and the hint of its code if it has none', () => {
   const at = { file: 'p.yaml', line: 1, column: 2 };
   expect(failureEnvelope('validate', { code: 'PLAN_PARSE', message: 'm', at })).toEqual({
     ok: false,
     command: 'validate',
-    error: { code: 'PLAN_PARSE', message: 'm', at },
+    error: { code: 'PLAN_PARSE', message: 'm', hint: expect.stringContaining('Fix the syntax error'), at },
   });
 });
 

@@ -1,3 +1,4 @@
+import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/errors/quoted.ts';
 import type { CommandResult } from '../model/result.ts';
@@ -24,6 +25,6 @@ function withErrorCodes(document: CommandResult['document']): CommandResult['doc
 export const failureEnvelope = (command: string | null, problem: Problem): Envelope => ({ ok: false, command, error: errorOf(problem) });
 
 /** Details cannot overwrite the code, message or hint. */
-function errorOf({ code, message, hint, at, details }: Problem) {
-  return { ...details, ...(at ? { at } : {}), code, message, ...(hint === undefined ? {} : { hint }) };
+function errorOf({ code, message, hint = codes[code].hint, at, details }: Problem) {
+  return { ...details, ...(at ? { at } : {}), code, message, hint };
 }
