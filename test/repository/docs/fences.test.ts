@@ -13,7 +13,7 @@ const place = ({ page, at }: { page: string; at: number }): string => `${page}:$
 
 /** Every `lockkeeper …` in a shell example, without its comment. */
 function commandsIn(body: string): string[] {
-  const lines = body.replaceAll('\\\n', ' ').split('\n');
+  const lines = body.replaceAll('\\\n', ' ').split(/\n| \| /);
   return lines.flatMap((line) => {
     const found = /^(?:npx )?lockkeeper (.*?)(?:\s+#.*)?$/.exec(line)?.[1];
     return found === undefined ? [] : [found];
