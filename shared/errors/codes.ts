@@ -86,7 +86,7 @@ export const codes = {
   NOT_AN_APPROVER: refused('the user is not an approver for this environment', 'Ask one of the environment’s approvers.'),
   POLICY_INVALID: refused(
     'lockkeeper.yaml on the default branch is unreadable or invalid',
-    'Fix lockkeeper.yaml on the default branch. All applies are blocked until it is valid.',
+    'Fix lockkeeper.yaml. While it is invalid on the default branch, all applies are blocked.',
   ),
   POLICY_DENIED: refused(
     'the line uses something that policy does not allow in this environment',

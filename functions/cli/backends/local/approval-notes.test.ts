@@ -55,6 +55,6 @@ it('lists only the approval requests that the run superseded', async () => {
   const open = await listPendingApprovals(harness.world(), repository.id);
   const next = await ask('main');
   expect(await supersededNotes(harness.world(), next, open)).toEqual([
-    expect.stringMatching(new RegExp(`^This run supersedes plan [0-9a-f]{12} of run ${first.slice(0, 12)}, which can no longer be approved`)),
+    expect.stringMatching(new RegExp(`^This run supersedes run ${first.slice(0, 12)}, which was waiting for approval of plan [0-9a-f]{12}`)),
   ]);
 });

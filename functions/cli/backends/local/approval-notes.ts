@@ -36,6 +36,6 @@ export async function supersededNotes({ table }: Pick<Store, 'table'>, by: strin
     const why = run?.problem ?? run?.stopping?.problem;
     const isSuperseded = run?.outcome === 'superseded' || run?.stopping?.cause === 'superseded';
     if (!run || !isSuperseded || !why?.message.includes(by)) return [];
-    return [`This run supersedes plan ${open[at]?.digest.slice(0, 12)} of run ${run.id.slice(0, 12)}, which can no longer be approved.`];
+    return [`This run supersedes run ${run.id.slice(0, 12)}, which was waiting for approval of plan ${open[at]?.digest.slice(0, 12)}.`];
   });
 }

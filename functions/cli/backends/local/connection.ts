@@ -49,7 +49,7 @@ export async function connect(options: WorkerOptions & { readonly command: strin
 
   async function takeOver(): Promise<void> {
     lock = await lockFolder(folder, command, context);
-    if (lock.held) note('The process that ran the workers has exited. Taking over.');
+    if (lock.held) note('The command that ran the workers has ended. Taking over. If its run is unfinished, the next apply resumes it.');
     await join();
   }
 

@@ -70,7 +70,7 @@ it('announces, wakes and waits for an interrupted run', async () => {
   await expect.poll(() => queues.sent.length).toBeGreaterThan(before);
   await end(id);
   await finishing;
-  expect(notes).toEqual([`Resuming interrupted run ${id.slice(0, 12)} (apply of preview, pr-1) first.`]);
+  expect(notes).toEqual([`Resuming interrupted run ${id.slice(0, 12)} (apply of preview, pr-1) first. If it was killed, its jobs restart within 35 s.`]);
 });
 
 it('resumes nothing while attached to another process', async () => {
@@ -105,4 +105,14 @@ it('does not wait for an expired lease', async () => {
   await grantLease(store, scope, await start());
   clock.advance(timing.leaseTtl + 1);
   expect(await chooseBusyPolicy(session(true), scope, note)).toBe('fail');
+});
+
+it('reports an interrupted run that then fails', async () => {
+  const id = await start();
+  const fail = async () => {
+    const run = await readRun(store.table, id);
+    if (run) await saveRun(store, run, { phase: 'done', status: 'failed', outcome: 'failed' }, ['since']);
+  };
+  await resumeInterruptedRuns(session(true), { ...polling, everyMs: 1, progress: { ...polling.progress, show: () => void fail() } }, note);
+  expect(notes[1]).toMatch(new RegExp(`^The interrupted run failed.*lockkeeper receipt ${id.slice(0, 12)}`));
 });

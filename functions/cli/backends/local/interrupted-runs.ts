@@ -18,8 +18,11 @@ export async function resumeInterruptedRuns(
 ): Promise<void> {
   if (!sessions.current().holds) return;
   for (const run of await listActiveRuns(sessions.current().store)) {
-    note(`Resuming interrupted run ${run.id.slice(0, 12)} (${run.intent} of ${run.environment}, ${run.scope}) first.`);
-    await pollRun(sessions, run.id, polling);
+    note(
+      `Resuming interrupted run ${run.id.slice(0, 12)} (${run.intent} of ${run.environment}, ${run.scope}) first. If it was killed, its jobs restart within 35 s.`,
+    );
+    const { outcome } = await pollRun(sessions, run.id, polling);
+    if (outcome === 'failed') note(`The interrupted run failed. To see why and what it rolled back, run \`lockkeeper receipt ${run.id.slice(0, 12)}\`.`);
   }
   await wakeAwaitingRuns(sessions, polling, note, exceptDigest);
 }
