@@ -24,7 +24,7 @@ function withErrorCodes(document: CommandResult['document']): CommandResult['doc
 
 export const failureEnvelope = (command: string | null, problem: Problem): Envelope => ({ ok: false, command, error: errorOf(problem) });
 
-/** Details cannot overwrite the code, message or hint. */
-function errorOf({ code, message, hint = codes[code].hint, at, details }: Problem) {
+/** Details cannot overwrite the code, message or hint. A newer installation may report a code that this version does not know. */
+function errorOf({ code, message, hint = codes[code]?.hint, at, details }: Problem) {
   return { ...details, ...(at ? { at } : {}), code, message, hint };
 }
