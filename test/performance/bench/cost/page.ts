@@ -48,6 +48,11 @@ Median wall time and peak resident memory of the main process, in alternating ru
 \`neon.branch\` lines on a loopback server that takes 100 ms to find a branch and 100 ms to create it. A line's three other requests are
 answered at once, except in the last row. Branches are ready immediately and need no password reset, which is not so at Neon.
 Terraform creates \`terraform_data\` resources that each run \`sleep 0.2\`. This compares the tools' overhead; a real provider's rate limits dominate large plans.
+Ratios vary by about a tenth between runs.
+
+At 200 lines, the provider's delays take 0.8 s. Start-up and preparation take about as long, and the receipt and report 0.3 s. The rest is work per line on one thread.
+In a \`node --cpu-prof\` profile, that thread's busy time is about 20 % HTTP, 15 % SQLite with its flushes, 15 % masking and cryptography, 10 % module loading,
+10 % YAML and schemas, and 30 % everything else.
 
 ## Start-up and large plans
 
