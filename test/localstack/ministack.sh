@@ -27,7 +27,7 @@ folder=$(mktemp -d)
 # A separate process group, so that stopping MiniStack also stops its function workers.
 set -m
 env -i HOME="$folder" TMPDIR="$folder" PATH="$root/node_modules/.bin:$PATH" \
-  BIND_HOST=127.0.0.1 MINISTACK_HOST=127.0.0.1 GATEWAY_PORT="$port" LAMBDA_EXECUTOR=local AWS_EC2_METADATA_DISABLED=true \
+  SFTP_ENABLED=0 IOT_MTLS_ENABLED=0 BIND_HOST=127.0.0.1 MINISTACK_HOST=127.0.0.1 GATEWAY_PORT="$port" LAMBDA_EXECUTOR=local AWS_EC2_METADATA_DISABLED=true \
   "$venv/bin/ministack" >"$folder/ministack.log" 2>&1 </dev/null &
 ministack=$!
 set +m
