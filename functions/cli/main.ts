@@ -73,7 +73,7 @@ async function run(argv: readonly string[], console: Console, context: Context):
     return 0;
   }
   // Loaded here so that --help and --version start fast.
-  (await import('./output/redirect-console.ts')).redirectConsole(context.log);
+  (await import('./output/redirect-console.ts')).redirectConsole(context);
   const [{ execute }, { followProxyVariables }] = await Promise.all([import('./execute.ts'), import('./proxy.ts')]);
   followProxyVariables(context.environment, console.note);
   const { invocation, cwd } = resolveProjectFolder(resolveStartFolder(context.cwd, parsed.invocation), parsed.invocation);

@@ -65,7 +65,7 @@ describe('a checkout that lists the adapter in adapters.ts', () => {
     writeFileSync(join(checkout, 'adapters.ts'), list.replaceAll(/^ {3}/gm, '').replace('lockkeeper-notes', './notes/note.js'));
     writeFileSync(join(checkout, 'release.plan.yaml'), plan);
 
-    appendFileSync(join(published, 'note.js'), 'console.log("adapter has", process.env.NOTES_TOKEN);');
+    appendFileSync(join(published, 'note.js'), 'for (const level of ["log", "error"]) console[level](level, process.env.NOTES_TOKEN);');
     await bundleCli(checkout, join(checkout, 'dist'), 'silent');
     const main = join(checkout, 'dist', 'cli', 'main.mjs');
     const said = execFileSync(process.execPath, [main, 'validate'], { cwd: checkout, encoding: 'utf8' });
@@ -73,7 +73,7 @@ describe('a checkout that lists the adapter in adapters.ts', () => {
     const env = { ...process.env, LOCKKEEPER_DEBUG: '1', NOTES_TOKEN: 'canary-notes-token' };
     const { stdout, stderr } = spawnSync(process.execPath, [main, 'validate', '--json'], { cwd: checkout, encoding: 'utf8', env });
     expect(JSON.parse(stdout)).toMatchObject({ command: 'validate' });
-    expect(stderr).toContain('adapter has [REDACTED]');
+    expect(stderr).toContain('log [REDACTED]\nerror [REDACTED]');
     const chunks = globSync(join(checkout, 'dist', 'cli', '*.mjs')).map((file) => readFileSync(file, 'utf8'));
     expect(chunks.join('').match(/name\s*=\s*"LockkeeperError"/g)).toHaveLength(1);
   });

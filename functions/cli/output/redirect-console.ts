@@ -1,13 +1,16 @@
 import { Console } from 'node:console';
 import { Writable } from 'node:stream';
+import type { Context } from '../model/context.ts';
 
-/** Sends `console.log` and the like to `log`. Custom adapters run in this process, and their unmasked output would corrupt `--json` and MCP. */
-export function redirectConsole(log: (text: string) => void): void {
-  const stdout = new Writable({
+/** Masks the global `console` and keeps it off stdout. Custom adapters run in this process, and their output would corrupt `--json` and MCP. */
+export function redirectConsole({ log, reporter }: Pick<Context, 'log' | 'reporter'>): void {
+  Object.assign(console, new Console({ stdout: streamTo(log), stderr: streamTo(reporter.note) }));
+}
+
+const streamTo = (print: (text: string) => void): Writable =>
+  new Writable({
     write(chunk: Buffer, _encoding, done) {
-      log(chunk.toString().replace(/\n$/, ''));
+      print(chunk.toString().replace(/\n$/, ''));
       done();
     },
   });
-  Object.assign(console, new Console({ stdout, stderr: process.stderr }));
-}
