@@ -17,7 +17,7 @@ export const largePlans: Part = {
     const rows: Row[] = [];
     for (const lines of sizes) {
       // Table latency makes steps reach their time limit.
-      const { workbench, run } = openDomain({ storeLatency: 5 });
+      const { workbench, run } = openDomain({ storeLatency: 10 });
       const ended: string[] = [];
       const steps: number[] = [];
       for (const intent of ['plan', 'apply', 'apply', 'destroy'] as const) {
