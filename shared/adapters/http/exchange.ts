@@ -1,4 +1,5 @@
 import { LockkeeperError } from '../../errors/error.ts';
+import { ResponseTooLarge, readBytes } from './read-bytes.ts';
 import { retryAfterOf } from './retry.ts';
 import type { WireBody } from './wire-body.ts';
 
@@ -22,21 +23,9 @@ export interface FetchResponse {
 /** Measured after decompression. Far above the largest list page that any adapter requests. */
 export const maxResponseBytes = 8 * 1024 * 1024;
 
-export class ResponseTooLarge extends Error {
-  override readonly name = 'AnswerTooLarge';
-}
-
 /** Reads the body as text, with a size limit to bound memory use. @throws ResponseTooLarge above `limit` bytes, or the network error. */
 export async function readBody(response: FetchResponse, limit = maxResponseBytes): Promise<string> {
-  if (response.body === null) return '';
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of response.body) {
-    size += chunk.byteLength;
-    if (size > limit) throw new ResponseTooLarge();
-    chunks.push(chunk);
-  }
-  return new TextDecoder().decode(Buffer.concat(chunks));
+  return new TextDecoder().decode(await readBytes(response.body, limit));
 }
 
 /** The outcome of sending a request once. With `embedded`, `status` and `text` describe an error found in a 2xx response. */

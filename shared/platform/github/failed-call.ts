@@ -1,5 +1,5 @@
+import { ResponseTooLarge } from '../../adapters/http/read-bytes.ts';
 import type { Code } from '../../errors/codes.ts';
-import { ResponseTooLarge } from '../read-bytes.ts';
 
 export interface FailedCall {
   readonly failed: 'timed-out' | 'unreadable' | 'broken' | 'limited' | 'refused';

@@ -1,7 +1,7 @@
+import { ResponseTooLarge } from '../../adapters/http/read-bytes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { maxSourceBytes, sourceTooLarge } from '../../iac/checkout/source-size.ts';
 import type { Repository } from '../../ports/code-host.ts';
-import { ResponseTooLarge } from '../read-bytes.ts';
 import type { RepositoryApi } from './api.ts';
 import { repositoryAt } from './repository.ts';
 import type { GithubSend } from './send.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { z } from 'zod';
+import { ResponseTooLarge, readBytes } from '../../../adapters/http/read-bytes.ts';
 import { nextStep, type RetryPolicy } from '../../../adapters/http/retry.ts';
 import { systemClock } from '../../clock.ts';
-import { ResponseTooLarge, readBytes } from '../../read-bytes.ts';
 import { LookupFailed, parseJson } from './session.ts';
 
 const maxBytes = 4 * 1024 * 1024;
