@@ -5,7 +5,7 @@ import { controlJob } from '../../../../run-controller/job.ts';
 import { runPeriodicTasks } from '../../../../schedule/periodic.ts';
 import type { Context } from '../../../model/context.ts';
 import type { LocalStore } from '../store.ts';
-import { consume } from './consumer.ts';
+import { type Consumer, type ConsumerOptions, consume } from './consumer.ts';
 import { openJobPorts, type PortOptions } from './ports.ts';
 import { withTimeLimit } from './time-limit.ts';
 
@@ -39,22 +39,14 @@ export async function startWorkers(store: LocalStore, options: WorkerOptions, co
   const ports = await openJobPorts(store, options, context);
   const open = async () => ports.create();
   const log = () => store.log;
-  const common = { visibilitySeconds: visibilityOf(store.timing.functionTimeout / 1000), onError };
-  const control = consume(store.queues, {
-    ...common,
-    queue: 'control',
-    concurrency: 10,
-    handler: (requeue) => withTimeLimit(controlJob(open, requeue, log), store),
-  });
+  const visibilitySeconds = visibilityOf(store.timing.functionTimeout / 1000);
+  const start = (queue: ConsumerOptions['queue'], concurrency: number, handler: ConsumerOptions['handler']): Consumer =>
+    consume(store.queues, { queue, concurrency, visibilitySeconds, onError, handler: (requeue) => withTimeLimit(handler(requeue), store) });
+  const control = start('control', 10, (requeue) => controlJob(open, requeue, log));
   const consumers = [
     control,
-    consume(store.queues, {
-      ...common,
-      queue: 'lines',
-      concurrency: options.concurrency ?? 50,
-      handler: (requeue) => withTimeLimit(lineJob(open, requeue, log), store),
-    }),
-    consume(store.queues, { ...common, queue: 'dead', concurrency: 2, handler: (requeue) => withTimeLimit(deadLetterJob(ports.create, requeue, log), store) }),
+    start('lines', options.concurrency ?? 50, (requeue) => lineJob(open, requeue, log)),
+    start('dead', 2, (requeue) => deadLetterJob(ports.create, requeue, log)),
   ];
   const sweep = setInterval(() => {
     if (!skipsBacklog()) runPeriodicTasks(store).catch((error: unknown) => context.log('the sweep failed', error));
