@@ -67,7 +67,7 @@ async function run(argv: readonly string[], console: Console, context: Context):
     process.stdout.write(completeWords(buildProgram(context.version), argv.slice(1)));
     return 0;
   }
-  const parsed = parseCommandLine(argv, packageVersion());
+  const parsed = parseCommandLine(argv, context.version);
   if ('text' in parsed) {
     console.result(parsed.text);
     return 0;

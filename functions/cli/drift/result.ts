@@ -4,14 +4,13 @@ import { graphPositionOf } from '../../../shared/drift/format/address.ts';
 import { hasDrift, type ReadDocument } from '../../../shared/drift/format/read-document.ts';
 import type { DriftRecord, Engine, Read } from '../../../shared/drift/format/record.ts';
 import { driftLine, driftSettle, driftStart, encodeDriftLine, type ReadIdentity } from '../../../shared/drift/format/stream.ts';
-import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
-import { type HintFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
 import { unwritable } from './output-flags.ts';
 import { driftText, notesOf } from './text.ts';
 
@@ -32,7 +31,7 @@ export function driftResult(outcome: DriftOutcome, options: OutputOptions, { cwd
   const document = redactor.maskJson(outcome.document);
   const cause =
     'problem' in outcome ? outcome.problem : (outcome.unread ?? (options.failOnDrift && hasDrift(document) ? driftFound(document, outcome.engine) : undefined));
-  const problem = cause && { ...cause, hint: withFlags(cause.hint ?? codes[cause.code].hint, options) };
+  const problem = cause && problemWithFlags(cause, options);
   const isList = (screen: Screen): boolean => options.text === true || (screen.columns !== undefined && options.output === undefined);
   const failed = 'problem' in outcome;
   const { output } = options;

@@ -1,4 +1,3 @@
-import { codes } from '../../../shared/errors/codes.ts';
 import { LockkeeperError, problemOf } from '../../../shared/errors/error.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { systemClock } from '../../../shared/platform/clock.ts';
@@ -7,7 +6,7 @@ import type { Backend } from '../backends/backend.ts';
 import { toolOutput } from '../commands/tool-output.ts';
 import type { View } from '../commands/view.ts';
 import type { VerdictCommand } from '../model/input.ts';
-import { type HintFlags, withFlags } from '../output/next-command.ts';
+import { type HintFlags, problemWithFlags, withFlags } from '../output/next-command.ts';
 import type { DriftInput } from './drift-input.ts';
 import { approvalView, toolDiffs } from './queries/approval.ts';
 import { plainScreen, statusBadge } from './queries/display.ts';
@@ -72,7 +71,7 @@ function withHintFlags(handler: Handler<unknown>, flags: HintFlags): Handler<unk
       return await handler(query, body);
     } catch (cause) {
       const problem = problemOf(cause);
-      throw new LockkeeperError({ ...problem, hint: withFlags(problem.hint ?? codes[problem.code].hint, flags) }, { cause });
+      throw new LockkeeperError(problemWithFlags(problem, flags), { cause });
     }
   };
 }
