@@ -13,7 +13,7 @@ import { defaultWaitSeconds } from '../runs/poll-run.ts';
 const text = z.string().optional();
 const seconds = z.coerce.number('expected a number of seconds').int().positive();
 
-/** Repeats the defaults of action.yml, because the runner does not apply them to an expression that is empty. */
+/** Repeats the defaults of action.yml, because GitHub applies a default only to an omitted input, not to an empty one. */
 export const inputSchema = z.object({
   command: z.enum(['validate', 'plan', 'apply', 'destroy']).default('validate'),
   stack: text,

@@ -30,7 +30,7 @@ export async function assertPushed(remote: Remote, { commit, branch, path, pullR
   const tip = await remoteTip(remote, branch);
   if (tip === commit) return;
   if (tip === undefined) throw notPushed(`Branch ${branch} does not exist on ${remote.remote}.`, `Push it: \`git push ${remote.remote} ${branch}\`.`);
-  // With history cut off, git can deny that a commit is an ancestor although it is.
+  // A shallow clone lacks the history for this check. The installation checks the commit too.
   if (await isShallow(remote.root)) return;
   await git(remote.root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote.remote, `refs/heads/${branch}`);
   const behind = await git(remote.root, 'merge-base', '--is-ancestor', commit, tip);

@@ -33,7 +33,7 @@ export const roleList = z.object({ roles: z.array(z.object({ name: z.string() })
 export const rolePassword = z.object({ password: z.string() });
 export const operationList = z.object({ operations: z.array(operationRecord) });
 
-/** A list that is missing or unreadable is requested separately, so it cannot fail a create that succeeded. */
+/** The response to creating a branch. The branch exists by then, so a missing or invalid list is fetched later instead of failing the line. */
 export const branchDetails = oneBranch.extend({
   endpoints: z.array(endpointRecord).min(1).optional().catch(undefined),
   databases: z.array(databaseRecord).min(1).optional().catch(undefined),

@@ -129,7 +129,7 @@ function pathsOf({ tree, speculative }: Walk, folders: readonly string[], { patt
   return speculative ? possiblePaths(tree, folders, pattern) : folders.flatMap((folder) => matchPaths(tree, folder, pattern));
 }
 
-/** @param runs whether the text that mentions the file runs programs. */
+/** @param runs whether the referring code can execute this file, for example through `local-exec`. */
 function followFile(walk: Walk, path: string, runs: boolean): void {
   const file = walk.tree.files.get(path);
   if (file === undefined || walk.texts.has(path)) return;

@@ -72,7 +72,7 @@ test('the packaged CLI takes a release from approval to receipt and drift, by ke
   me.plan(planOf('live'));
   const ui = me.start('ui', '--sim', '--json');
   const url = await addressOf(ui);
-  // Ages follow the server's clock.
+  // Relative times such as "just now" must stay correct when the browser's clock is wrong.
   await page.clock.setSystemTime(Date.now() - 2 * 86_400_000);
   await page.goto(url);
   await audit('No runs yet');
