@@ -33,6 +33,13 @@ export interface Stopping {
   readonly since?: number;
 }
 
+/** A plan of the policy. `object` is the bucket key of an uncommitted plan file. */
+export interface PlanSource {
+  readonly name: string;
+  readonly path: string;
+  readonly object?: string;
+}
+
 export interface RunOptions {
   /** Overwrite changes made outside Lockkeeper, in all lines or the listed ones. */
   readonly reconcile?: boolean | readonly string[];
@@ -52,6 +59,12 @@ export interface RunOptions {
   readonly restore?: true;
   /** Prune only: limit removal to this line's orphans. */
   readonly only?: string;
+  /** Prune only: stop managing the resources of line `only`, or of every line, and leave them at the provider. */
+  readonly forget?: true;
+  /** Prune only: transfer the resources of line `only`, or of every line, to another plan. `line` is the line's id there, if it differs. */
+  readonly moveTo?: { readonly plan: PlanSource; readonly line?: string };
+  /** Local runs only: every plan of the policy, as found in the working tree. One without `object` has no file. */
+  readonly plans?: readonly PlanSource[];
   /** Without this, a prune or recovery only shows a preview. */
   readonly confirmed?: true;
   /** Scans only: the trigger and the lines to scan. */
@@ -200,12 +213,12 @@ export const needsEffects = ({ gated, kind }: Pick<Run, 'gated' | 'kind'>): bool
 /** Only valid once the run has requested approval. */
 export const approvalRequestOf = (run: Run): NonNullable<Run['question']> => run.question as NonNullable<Run['question']>;
 
-const latestRunFormat = 5;
+const latestRunFormat = 6;
 
 /**
  * Validates a run item. A higher format makes older code refuse a run that it would misread, so the message is retried until newer code takes
  * it. 2: prune and recover (read as apply). 3: undo (read as a full prune) and merge previews (would resolve secrets). 4: scans and dashboard
- * requests (read as a full apply). 5: `undo --restore` (would delete without restoring).
+ * requests (read as a full apply). 5: `undo --restore` (would delete without restoring). 6: `forget` and `move` (would delete).
  */
 export function parseRun(item: Item): Run {
   assertReadableItem(

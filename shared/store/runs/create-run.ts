@@ -38,6 +38,7 @@ export async function createRun(ports: Pick<BasePorts, 'table' | 'ids' | 'queues
 
 /** The lowest format that older versions either handle correctly or refuse. See `parseRun`. */
 function formatOf({ intent, options }: NewRun): number {
+  if (options.forget || options.moveTo) return 6;
   if (options.restore) return 5;
   const ofOptions = options.ticked ? 4 : options.afterMerge || options.undo !== undefined ? 3 : 1;
   return Math.max(ofOptions, kindTraits[initialKind(intent)].format);
