@@ -22,9 +22,9 @@ export async function restore(from: Fixture, { machine = true }: { readonly mach
 }
 
 /** Loads everything except messages. The harness must use {@link fixtureOptions}. */
-export async function loadStores(harness: Harness, from: Fixture): Promise<void> {
+export async function loadStores(harness: Harness, from: Omit<Fixture, 'pull'> & Partial<Pick<Fixture, 'pull'>>): Promise<void> {
   harness.secrets.set('STRIPE_KEY', 'a secret value of the fixture');
-  harness.pull(from.pull.number, from.pull.commit, from.pull.changes);
+  if (from.pull) harness.pull(from.pull.number, from.pull.commit, from.pull.changes);
   for (const thing of from.things) {
     harness.clock.set(thing.createdAt);
     const made = harness.provider.edit(thing.name, thing.value, thing.place);
