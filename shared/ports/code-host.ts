@@ -83,6 +83,8 @@ export interface CodeHost {
   mergedPullRequest(repository: Repository, commit: string): Promise<number | undefined>;
   /** Only on a local checkout: true if the branch is known to exist on no remote. */
   isUnpushed?(branch: string): Promise<boolean>;
+  /** Only on a host whose `branchTip` may be out of date: whether the commit is really the tip of its branch or pull request. */
+  isTip?(query: TipQuery): Promise<boolean>;
   /** The commit a branch points to; undefined where the branch is gone. */
   branchTip(repository: Repository, branch: string): Promise<string | undefined>;
   /**
@@ -109,6 +111,14 @@ export interface CodeHost {
   readonly issues?: HostIssues;
   /** Undefined on a host that has no webhooks. */
   readonly deliveries?: HostDeliveries;
+}
+
+export interface TipQuery {
+  readonly commit: string;
+  readonly branch: string;
+  readonly pullRequest: number | undefined;
+  /** The commit that was last applied in the scope, and when (ISO 8601). */
+  readonly applied: { readonly sha: string; readonly at: string };
 }
 
 export type CheckConclusion = 'success' | 'neutral' | 'failure' | 'action_required' | 'cancelled' | 'timed_out';

@@ -154,6 +154,32 @@ describe('a commit older than the one applied last (R1.45, R1.47)', () => {
     expect((await run('three')).outcome).toBe('complete');
   });
 
+  test.each(['plan', 'apply'] as const)('is not stale in a %s once the branch was force-pushed back to it', async (intent) => {
+    const { harness, run } = await applied();
+    const { branch } = await run('one');
+    await run('two');
+    harness.code.tips.set(branch, commitOf('one'));
+    const id = await harness.command({ commit: 'one', intent });
+    await harness.quiet();
+    expect(await harness.report(id)).toMatchObject({ status: 'complete', warnings: [] });
+    expect(harness.provider.names()).toEqual([intent === 'apply' ? 'a=one' : 'a=two']);
+    if (intent === 'apply') expect((await run('two')).outcome).toBe('stale');
+  });
+
+  test('is not stale in a plan of the pull request whose head it is', async () => {
+    const harness = createHarness();
+    await harness.release(7, 'one', [{ id: 'a', things: { a: '1' } }]);
+    await harness.release(7, 'two', [{ id: 'a', things: { a: '2' } }]);
+    const warnings = async () => {
+      const id = await harness.command({ commit: 'one', intent: 'plan', scope: 'pr-7', pullRequest: 7 });
+      await harness.quiet();
+      return (await harness.report(id)).warnings.map(({ code }) => code);
+    };
+    expect(await warnings()).toEqual(['STALE']);
+    harness.pull(7, 'one', [{ id: 'a', things: { a: '1' } }]);
+    expect(await warnings()).toEqual([]);
+  });
+
   test('is stale before a single secret is resolved (R1.46)', async () => {
     const { harness, run } = await applied();
     await run('two');

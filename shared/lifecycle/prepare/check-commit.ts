@@ -1,6 +1,7 @@
 import type { Run } from '../../model/run/run.ts';
 import { followsBranch } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
+import type { TipQuery } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { Head } from '../../store/ledger/head.ts';
 
@@ -71,14 +72,21 @@ export async function checkScopeHistory(ports: Ports, run: Run, head: Head | und
   return undefined;
 }
 
-/** A manual run is stale if its commit is older than the last applied one. Event-driven runs never are, since resetting a branch is deliberate. */
+/** A manual run is stale if its commit is older than the last applied one. The tip never is, since resetting a branch is deliberate. */
 export async function checkCommitAge(ports: Pick<Ports, 'codeHost'>, run: Run, head: Head): Promise<CommitVerdict> {
   if (followsBranch(run)) return { is: 'apply' };
-  const last = head.history.at(-1)?.sha;
-  if (last === undefined || last === run.commit) return { is: 'apply' };
-  const why = `Commit ${run.commit.slice(0, 7)} is older than ${last.slice(0, 7)}, which is already applied in this scope.`;
-  if (head.history.some((applied) => applied.sha === run.commit)) return { is: 'stale', why };
-  return (await ports.codeHost.ancestry(run.repository, run.commit, last)) === 'behind' ? { is: 'stale', why } : { is: 'apply' };
+  const last = head.history.at(-1);
+  if (last === undefined || last.sha === run.commit) return { is: 'apply' };
+  const isOlder = head.history.some(({ sha }) => sha === run.commit) || (await ports.codeHost.ancestry(run.repository, run.commit, last.sha)) === 'behind';
+  if (!isOlder || (await isTip(ports, run, last))) return { is: 'apply' };
+  const older = `Commit ${run.commit.slice(0, 7)} is older than ${last.sha.slice(0, 7)}, which is already applied in this scope.`;
+  return { is: 'stale', why: `${older} To go back to it, push it as the tip of ${run.branch}.` };
+}
+
+async function isTip({ codeHost }: Pick<Ports, 'codeHost'>, { repository, commit, branch, pullRequest }: Run, applied: TipQuery['applied']): Promise<boolean> {
+  if (codeHost.isTip) return codeHost.isTip({ commit, branch, pullRequest, applied });
+  const tip = pullRequest === undefined ? await codeHost.branchTip(repository, branch) : (await codeHost.pullRequest(repository, pullRequest))?.head.sha;
+  return tip === commit;
 }
 
 /** Only a pull request's head or a branch tip may recreate a destroyed scope (P5). A branch unknown to the code host is allowed. */
@@ -86,5 +94,7 @@ async function checkTombstone(ports: Pick<Ports, 'codeHost'>, run: Run, head: He
   if (!head.tombstone || followsBranch(run)) return { is: 'apply' };
   const tip = await ports.codeHost.branchTip(run.repository, run.branch);
   if (tip === undefined || tip === run.commit) return { is: 'apply' };
+  const last = head.history.at(-1);
+  if (last && ports.codeHost.isTip && (await isTip(ports, run, last))) return { is: 'apply' };
   return { is: 'superseded', why: `This scope was destroyed at ${head.tombstone.at}, and ${run.commit.slice(0, 7)} is not the tip of ${run.branch}.` };
 }

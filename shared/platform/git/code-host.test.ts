@@ -39,6 +39,63 @@ function commit(folder: string, files: Readonly<Record<string, string>>): string
   return git(folder, 'rev-parse', 'HEAD');
 }
 
+describe('the real tip of a branch', () => {
+  /** A checkout of `topic`, reset from the applied commit to its parent. */
+  function resetCheckout(pushes: boolean) {
+    const [folder, origin] = [made('work', 'topic'), join(top, 'origin.git')];
+    const [older, applied] = [commit(folder, { a: '1' }), commit(folder, { a: '2' })];
+    if (pushes) {
+      git(top, 'clone', '--quiet', '--bare', folder, origin);
+      git(folder, 'remote', 'add', 'origin', origin);
+      git(folder, 'fetch', '--quiet');
+    }
+    git(folder, 'reset', '--quiet', '--hard', older);
+    const isTip = (isCiJob = false, sha = older) =>
+      gitCodeHost(folder, { isCiJob }).isTip?.({ commit: sha, branch: 'topic', pullRequest: 4, applied: { sha: applied, at: '' } });
+    return { folder, origin, older, applied, isTip };
+  }
+
+  it('is the local branch if there is no remote', async () => {
+    const { folder, applied, isTip } = resetCheckout(false);
+    expect(await isTip()).toBe(true);
+    git(folder, 'reset', '--quiet', '--hard', applied);
+    expect(await isTip()).toBe(false);
+  });
+
+  it('is what the remote says, even if the refs of the checkout disagree', async () => {
+    const { folder, origin, older, isTip } = resetCheckout(true);
+    git(folder, 'update-ref', 'refs/remotes/origin/topic', older);
+    expect([await isTip(), await isTip(true)]).toEqual([false, false]);
+    git(origin, 'update-ref', 'refs/heads/topic', older);
+    git(folder, 'checkout', '--quiet', '--detach');
+    git(folder, 'branch', '--quiet', '--delete', '--force', 'topic');
+    expect([await isTip(), await isTip(true)]).toEqual([true, true]);
+  });
+
+  it('is the head of the pull request if the remote lacks the branch', async () => {
+    const { origin, older, isTip } = resetCheckout(true);
+    git(origin, 'update-ref', '-d', 'refs/heads/topic');
+    expect([await isTip(), await isTip(true)]).toEqual([false, false]);
+    git(origin, 'update-ref', 'refs/pull/4/head', older);
+    expect(await isTip(true)).toBe(true);
+  });
+
+  it('is an unpushed commit if the applied one was never pushed either', async () => {
+    const { folder, isTip } = resetCheckout(true);
+    git(folder, 'push', '--quiet', '--force', 'origin', 'topic');
+    const unpushed = commit(folder, { a: '3' });
+    expect([await isTip(false, unpushed), await isTip(true, unpushed)]).toEqual([true, false]);
+  });
+
+  it('is the remote-tracking branch while the remote is unreachable, except in CI', async () => {
+    const { folder, origin, older, isTip } = resetCheckout(true);
+    rmSync(origin, { recursive: true });
+    expect(await isTip()).toBe(false);
+    git(folder, 'update-ref', 'refs/remotes/origin/topic', older);
+    expect([await isTip(), await isTip(true)]).toEqual([true, false]);
+  });
+});
+
 const policyIn = (folder: string, defaultBranch = 'main') => loadPolicy({ codeHost: gitCodeHost(folder) }, { ...repository, defaultBranch });
 const isStrict = async (asked: ReturnType<typeof policyIn>): Promise<boolean> => (await asked).environments['preview']?.protected === true;
 

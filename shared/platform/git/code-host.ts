@@ -1,15 +1,17 @@
 import type { Ancestry, CodeHost, FileContent } from '../../ports/code-host.ts';
+import { withoutCredentials } from '../../redact/credentials.ts';
 import { archiveOf } from './archive.ts';
 import { defaultTip, tipOf } from './default-tip.ts';
 import type { Git } from './git.ts';
 import { gitFailed, gitIn } from './git.ts';
+import { isRealTip } from './real-tip.ts';
 import { isUnpushed } from './unpushed.ts';
 
 /**
  * Implements CodeHost with a local git repository. There are no accounts, pull requests, comments or checks.
  * @throws LockkeeperError GIT_FAILED if a required git command fails.
  */
-export function gitCodeHost(folder: string): CodeHost {
+export function gitCodeHost(folder: string, { isCiJob = false }: { readonly isCiJob?: boolean } = {}): CodeHost {
   const git = gitIn(folder);
   return {
     repository: async (repository) => repository,
@@ -20,6 +22,7 @@ export function gitCodeHost(folder: string): CodeHost {
     openPullRequests: async () => [],
     mergedPullRequest: async () => undefined,
     branchTip: async (_repository, branch) => (git.inRepository() ? tipOf(git, `refs/heads/${branch}`) : undefined),
+    isTip: (query) => isRealTip(gitIn(folder, { environment: remoteAccess() }), query, isCiJob),
     isUnpushed: (branch) => isUnpushed(git, branch),
     defaultTip: (repository) => defaultTip(git, repository.defaultBranch),
     comment: async () => undefined,
@@ -31,6 +34,12 @@ export function gitCodeHost(folder: string): CodeHost {
     ancestry: (_repository, commit, base) => ancestryOf(git, commit, base),
   };
 }
+
+/** The variables that git needs to reach a remote, without prompting for a password. */
+const remoteAccess = (): Record<string, string | undefined> => ({
+  ...withoutCredentials(process.env, /^(GH_TOKEN|GITHUB_TOKEN|GIT_\w+|SSH_\w+|(https?|all)_proxy)$/i),
+  GIT_TERMINAL_PROMPT: '0',
+});
 
 /** Returns `unknown` if a commit is missing or git fails. */
 async function ancestryOf(git: Git, commit: string, base: string): Promise<Ancestry> {

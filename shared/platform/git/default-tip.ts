@@ -9,8 +9,7 @@ import { type Git, gitFailed } from './git.ts';
  */
 export async function defaultTip(git: Git, branch: string): Promise<string | undefined> {
   if (!git.inRepository()) return undefined;
-  const remotes = ((await git.line('remote')) ?? '').split('\n').filter((name) => name !== '');
-  const remote = remotes.includes('origin') ? 'origin' : remotes.length === 1 ? remotes[0] : undefined;
+  const { remotes, remote } = await remoteOf(git);
   const shared = remote === undefined ? undefined : await tipOf(git, `refs/remotes/${remote}/${branch}`);
   const tip = shared ?? (await tipOf(git, `refs/heads/${branch}`));
   if (tip !== undefined) return tip;
@@ -18,6 +17,12 @@ export async function defaultTip(git: Git, branch: string): Promise<string | und
   if ((await git.line('symbolic-ref', '--quiet', 'HEAD')) === undefined)
     throw missingBranchError(branch, `check out a branch, or create one with \`git branch ${branch} <commit>\``);
   return tipOf(git, 'HEAD');
+}
+
+/** All remotes, and the one to use: `origin`, or else the only one. */
+export async function remoteOf(git: Git): Promise<{ readonly remotes: readonly string[]; readonly remote: string | undefined }> {
+  const remotes = ((await git.line('remote')) ?? '').split('\n').filter((name) => name !== '');
+  return { remotes, remote: remotes.includes('origin') ? 'origin' : remotes.length === 1 ? remotes[0] : undefined };
 }
 
 /** Returns undefined if the ref does not exist or has no commits. */

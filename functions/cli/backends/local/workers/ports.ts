@@ -10,6 +10,7 @@ import { withoutCredentials } from '../../../../../shared/redact/credentials.ts'
 import { createRedactor } from '../../../../../shared/redact/redactor.ts';
 import type { Ports } from '../../../../../shared/runtime/ports.ts';
 import { createOpBinder } from '../../../../runtime/settings.ts';
+import { inCi } from '../../../checkout/ci-variables.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../store.ts';
 import { loadKeys, localChat, localSecretSource } from './secrets.ts';
@@ -40,7 +41,7 @@ export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }
   const tools = localToolRunner(folder, store, context);
   const machine = localStateMachine(store.queues, context.log);
   const direct = directFetch();
-  const codeHost = gitCodeHost(gitFolder);
+  const codeHost = gitCodeHost(gitFolder, { isCiJob: inCi(context.environment) });
   const shared: Omit<Ports, 'redactor' | 'bindOp' | 'secrets'> = {
     ...store,
     registry,
