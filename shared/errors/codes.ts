@@ -172,6 +172,10 @@ export const codes = {
     'Lockkeeper deleted a resource that it had created and that was later changed outside Lockkeeper',
     'If the resource is still needed, recreate it manually.',
   ),
+  RESOURCE_IN_USE: line(
+    'the resource was not deleted, because another scope or line uses it or may use it',
+    'Remove the resource from the lines that use it first.',
+  ),
   OWNED_BY_OTHER_SCOPE: line(
     'another scope, or another line of the plan, owns the resource',
     'Remove the resource from its current owner first, or use a different resource.',
@@ -215,6 +219,10 @@ export const codes = {
     'Run again when the lock is released. Lockkeeper never breaks this lock. If it is stale, release it with the tool.',
   ),
   TOOL_UNUSABLE: line('an infrastructure tool is missing or has an unsupported version', 'Install the tool, or set a supported version on the line.'),
+  STATE_CHANGED: line(
+    'a stack’s state is not the one that Lockkeeper recorded, or holds resources that Lockkeeper must not delete',
+    'Correct the backend or restore the state, then run again. To start over with this state, run `lockkeeper forget <line>` first.',
+  ),
   STATE_NOT_KEPT: line(
     'the stack’s state would be lost when the job ends, leaving its resources unmanaged',
     'Configure a persistent backend in the root module: S3, GCS, HTTP or HCP Terraform. Local runs can also use `local` with an absolute `path` (and an absolute `workspace_dir` for workspaces).',

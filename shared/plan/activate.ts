@@ -96,7 +96,8 @@ function activeLine(line: PlanLine, index: number, needs: readonly string[], pla
   const own = credentials.length === 0 ? {} : { credentials };
   const declared = op.stack && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
   const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator }, fieldParams: recipe.fieldParams };
-  return { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs, secrets: secretsIn(params), ...own, ...declared, ...origin };
+  const named = op.keyParams.includes('name') && 'name' in params && !('name' in (recipe?.params ?? line.params)) && { defaultName: true as const };
+  return { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs, secrets: secretsIn(params), ...own, ...declared, ...origin, ...named };
 }
 
 /**

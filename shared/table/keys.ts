@@ -23,6 +23,12 @@ function encodePart(text: string): string {
 /** The scope as one string: `<repo>#<plan>#<env>#<scope>`; equal strings are equal scopes. */
 export const scopeKey = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('#');
 
+/** The inverse of {@link scopeKey}. */
+export function scopeAddress(key: string): ScopeAddress {
+  const [repository = '', plan = '', environment = '', scope = ''] = key.split('#').map(decodeURIComponent);
+  return { repository, plan, environment, scope };
+}
+
 /** Like {@link scopeKey} with slashes, for object keys. */
 export const scopePath = (at: ScopeAddress): string => [at.repository, at.plan, at.environment, at.scope].map(encodePart).join('/');
 
@@ -58,6 +64,9 @@ export const driftFoundPrefix = 'DRIFT#';
 export const driftFoundKey = (scope: string, line: string): Key => ({ pk: scopePartition(scope), sk: `${driftFoundPrefix}${encodePart(line)}` });
 
 export const claimKey = (identityHash: string): Key => ({ pk: `CLAIM#${identityHash}`, sk: 'CLAIM' });
+/** How far the uses that older versions did not record have been derived from receipts. */
+export const derivedUsesKey: Key = { pk: 'MIGRATION#uses', sk: 'PROGRESS' };
+
 /** The lock on a parent object shared by several lines. */
 export const parentLockKey = (identityHash: string): Key => ({ pk: `PARENT#${identityHash}`, sk: 'LEASE' });
 export const pauseKey = (adapter: string, account: string): Key => ({ pk: `PROVIDER#${encodePart(adapter)}#${encodePart(account)}`, sk: 'PAUSE' });

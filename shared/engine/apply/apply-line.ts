@@ -5,9 +5,9 @@ import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { PartlyApplied } from '../../model/op/partly-applied.ts';
 import type { Applied, Outputs } from '../../model/op/resource.ts';
-import { takeClaim } from '../../store/lease/claim.ts';
+import { isUser, takeClaim } from '../../store/lease/claim.ts';
+import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
-import { readRunLine } from '../../store/runs/run-store.ts';
 import { recordShownAdoptions } from '../inspect/adoption.ts';
 import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/context.ts';
 import { recordShownDrift } from '../inspect/drift-acceptance.ts';
@@ -18,11 +18,13 @@ import { ownedByOther } from '../inspect/ownership-conflict.ts';
 import { underParentLock } from '../inspect/parent.ts';
 import { isReplaced, pendingReplacement, removeReplaced } from '../inspect/replace.ts';
 import { rotationNote } from '../inspect/rotation.ts';
+import { sharingNotes } from '../inspect/shared-use.ts';
 import { withheldIds } from '../values/secret-in-identity.ts';
 import { inheritEntry } from './inherit.ts';
 import { dropIntent } from './intents.ts';
 import { hasOutdatedSettings } from './outdated-settings.ts';
 import { recordIntents, saveEntries } from './record-intents.ts';
+import { idleLines, recordUses } from './record-uses.ts';
 
 /** `later`: the provider is still working or asked for a retry. `moved`: the changes no longer match the approval. */
 export type ApplyOutcome =
@@ -58,15 +60,28 @@ export type ApplyOutcome =
  */
 export async function applyLine(job: ApplyContext): Promise<ApplyOutcome> {
   const seen = await inspect(job);
-  if (job.parent === undefined || seen.refusal || !seen.resources.some(isWrite)) return applyInspected(job, seen);
-  const parent = { adapter: job.op.adapter, account: job.call.identity, key: job.parent };
-  return underParentLock(job.ports, parent, job.attempt, async () => applyInspected(job, await inspect(job)));
+  const parent =
+    job.parent === undefined || seen.refusal || !seen.resources.some(isWrite)
+      ? undefined
+      : { adapter: job.op.adapter, account: job.call.identity, key: job.parent };
+  const outcome = await underParentLock(job.ports, parent, job.attempt, async () => applyInspected(job, parent ? await inspect(job) : seen));
+  return 'again' in outcome ? withTaken(job, await applyLine(outcome.again), seen.resources) : withTaken(job, outcome, []);
 }
 
-async function applyInspected(job: ApplyContext, inspection: Inspection): Promise<ApplyOutcome> {
+/** Once taken, a resource reads as unchanged. The report still shows that the run took it. */
+function withTaken(job: ApplyContext, outcome: ApplyOutcome, earlier: readonly EvaluatedResource[]): ApplyOutcome {
+  if (outcome.outcome !== 'applied' && outcome.outcome !== 'unchanged') return outcome;
+  const taken = new Map(earlier.filter(({ verdict }) => verdict.do === 'take').map((resource) => [resource.change.key, resource]));
+  const resources = outcome.resources.map((resource) => (!isWrite(resource) && taken.get(resource.change.key)) || resource);
+  return { ...outcome, resources, notes: { ...outcome.notes, ...sharingNotes(job, resources) }, ...(taken.size > 0 && { outcome: 'applied' }) };
+}
+
+async function applyInspected(job: ApplyContext, inspection: Inspection): Promise<ApplyOutcome | { readonly again: ApplyContext }> {
   const approved = job.line.spec.approved;
   if (approved && (inspection.refusal || !areEffectsApproved(effectsOf(job, inspection.resources), approved, givenOutputs(job)))) return { outcome: 'moved' };
   if (inspection.refusal) return recordRefusal(job, inspection, inspection.refusal);
+  const used = await recordUses(job, inspection.resources);
+  if (used) return 'again' in used ? used : { outcome: 'later', cause: 'provisioning', seconds: 2, why: used.busy };
   await updateAcceptance(job, inspection);
   const ready = await inheritRenamed(job, inspection.resources);
   const claimed = await claimAll(ready, inspection.resources);
@@ -135,10 +150,13 @@ async function inheritRenamed(job: ApplyContext, resources: readonly EvaluatedRe
 /** Claims each identity about to be written or recorded. A resource with another owner is refused if it needs a write, and otherwise returned in `relied`. */
 async function claimAll(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<{ relied: ReadonlySet<string>; problem?: Problem }> {
   const ownedElsewhere = new Set<string>();
-  const isIdle = async (line: string) => (await readRunLine(job.ports.table, job.run.id, line)) === undefined;
+  const writing = { run: job.run.id, until: job.attempt.until };
   for (const resource of resources.filter(needsClaim)) {
     job.guard.beforeWrite(job.ports.timing.storeTimeout);
-    const claim = await takeClaim(job.ports, resource.identity, job.scope, job.line.spec.id, isIdle);
+    const claim = await takeClaim(job.ports, resource.identity, job.scope, job.line.spec.id, idleLines(job), isWrite(resource) ? writing : undefined);
+    // mutation-point: use.joined-meanwhile
+    if (claim.ours && isWrite(resource) && claim.users?.some((user) => !isUser(resource.standing.claim, user)))
+      throw new LedgerConflict(`another scope started to use ${resource.change.key}`);
     if (claim.ours) continue;
     if (!isWrite(resource)) {
       ownedElsewhere.add(resource.change.key);

@@ -10,6 +10,7 @@ import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
+import type { Peer } from '../../store/lease/uses.ts';
 import type { Override } from '../../store/overrides/override.ts';
 import type { Verdict } from './evaluate-resource.ts';
 import type { OwnershipState } from './ownership.ts';
@@ -22,6 +23,8 @@ export interface EvaluatedResource {
   readonly live: LiveResource | undefined;
   readonly standing: OwnershipState;
   readonly verdict: Verdict;
+  /** The other scopes that use a resource which the line is about to change. */
+  readonly users?: readonly Peer[];
 }
 
 export interface Inspection {

@@ -4,6 +4,7 @@ import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { hashOfValue, outputsOf } from '../../model/op/value.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
+import { userPaths } from '../../store/lease/uses.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './context.ts';
 import { pendingReplacement } from './replace.ts';
 
@@ -12,8 +13,12 @@ export type EffectContext = Pick<InspectContext, 'ports' | 'op' | 'call'>;
 /** The writes that a line would make, in the form used for approval. */
 export function effectsOf(job: EffectContext & Pick<InspectContext, 'run'>, resources: readonly EvaluatedResource[]): Effect[] {
   return sortEffects(
-    resources.flatMap(({ change, live, verdict, standing }) => {
-      if (verdict.do === 'replace') return [effectOf(job, change, 'replace', live)];
+    resources.flatMap(({ change, live, verdict, standing, users = [] }) => {
+      if (verdict.do === 'take' && live) return [takeEffect(job, change, live)];
+      if (verdict.do === 'replace') {
+        const effect = effectOf(job, change, 'replace', live);
+        return [{ ...effect, paths: [...effect.paths, ...userPaths(users)] }];
+      }
       if (verdict.do !== 'create' && verdict.do !== 'update') return [];
       const begun = verdict.do === 'create' ? pendingReplacement(job, standing.entry) : undefined;
       if (begun) return [{ ...effectOf(job, change, 'replace'), ...(begun.before ? { before: begun.before } : {}) }];
@@ -22,12 +27,19 @@ export function effectsOf(job: EffectContext & Pick<InspectContext, 'run'>, reso
   );
 }
 
+/** Bound to the provider's id, so that the approval does not cover a later resource of the same name. */
+const takeEffect = (job: EffectContext, change: ResourceChange, live: LiveResource): Effect => ({
+  ...effectOf(job, { ...change, fields: [] }, 'move', live),
+  after: fingerprint(job.ports.keys.fingerprint, hashOfValue(live.id)),
+});
+
 /** Plan document entries for resources that the line reads but does not write. A refused line has none. */
 export function readOnlyEffectsOf(job: EffectContext, resources: readonly EvaluatedResource[]): Effect[] {
   const key = job.ports.keys.fingerprint;
   return sortEffects(
     resources.flatMap(({ change, live, verdict }): Effect[] => {
-      if (!live || verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace' || verdict.do === 'refuse') return [];
+      if (!live || verdict.do === 'create' || verdict.do === 'update' || verdict.do === 'replace' || verdict.do === 'take' || verdict.do === 'refuse')
+        return [];
       const action: Action = verdict.do === 'rely' || live.kept ? 'read' : 'no-op';
       return [{ address: addressOf(job.op, job.call, change), action, paths: [], before: fingerprint(key, live.hash), waitsFor: [] }];
     }),

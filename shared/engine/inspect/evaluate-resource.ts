@@ -47,6 +47,8 @@ export type Verdict =
   | { readonly do: 'create'; readonly drift?: DriftItem }
   /** The drift is accepted, or ignored by policy. `ignored` lists each ignored path with its reason. */
   | { readonly do: 'leave'; readonly drift?: DriftItem; readonly ignored?: NonNullable<ScannedResource['ignored']> }
+  /** A protected line takes a resource from the lower-ranking scope `from` (P10). Nothing is written to the provider. */
+  | { readonly do: 'take'; readonly from: string }
   /** Delete and recreate our resource at a user's request. */
   | { readonly do: 'replace' }
   /** `adopts`: overwrites a resource that Lockkeeper did not create. `pointer`: the first update by an op that {@link Op.promotes}. */

@@ -39,6 +39,7 @@ import { readOwnership } from './ownership.ts';
 import { reidentifiedByRecipe } from './recipe-identity.ts';
 import { withReplacements } from './replace.ts';
 import { compareWithLastWrite, lastWriteOf, writtenFingerprints } from './rotation.ts';
+import { withOtherOwner, withUsers } from './shared-use.ts';
 
 /** Reads a line's live state and decides what to do with each resource. Writes nothing to the provider or the ledger. */
 export async function inspect(job: InspectContext): Promise<Inspection> {
@@ -50,8 +51,11 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
   const gathered = await together(changes.map((change) => gatherEvidence(job, reading, change)));
   const evidence = gathered.map((one) => one.evidence);
   const { verdicts, ...overrides } = await evaluateWithOverrides(job, evidence);
-  const evaluated = gathered.map(({ evidence: _evidence, ...resource }, at): EvaluatedResource => ({ ...resource, verdict: verdicts[at] as Verdict }));
-  const resources = withReplacements(job, restrictToSelection(job, evaluated, evidence), () => wouldCreate(job));
+  const evaluated = await together(
+    gathered.map(({ evidence: _evidence, ...resource }, at) => withOtherOwner(job, { ...resource, verdict: verdicts[at] as Verdict })),
+  );
+  const selected = withReplacements(job, restrictToSelection(job, evaluated, evidence), () => wouldCreate(job));
+  const resources = await together(selected.map((resource) => withUsers(job, resource)));
   const refused = refusalOf(job, resources);
   // A line outside the run's selection is only read, so it is never refused.
   if (isUnselectedLine(run, line)) return { reading, resources };
@@ -97,7 +101,7 @@ async function gatherEvidence(
   const identity: Identity = { adapter: op.adapter, account: call.identity, key: wanted.key };
   const live = reading.resources.find((resource) => resource.key === wanted.key);
   const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger, predecessor: run.predecessor }, identity);
-  const change = compareWithLastWrite(ports, wanted, live, await lastWriteOf(ports, identity, live, known));
+  const change = compareWithLastWrite(ports, wanted, live, (live?.opaque && known.claim?.handed) || (await lastWriteOf(ports, identity, live, known)));
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   const evidence: Evidence = {
     op,
@@ -165,7 +169,9 @@ export const shownChanges = (resources: readonly (Pick<EvaluatedResource, 'chang
   resources.map(({ change: { hash: _hash, unreadable: _unreadable, recall: _recall, fields, ...shown }, verdict }) =>
     verdict?.do === 'leave'
       ? { ...shown, kind: 'unchanged', fields: [] }
-      : { ...shown, ...(isAdoption(verdict) ? { adopts: true as const } : {}), fields: fields.map(({ path, before, after }) => ({ path, before, after })) },
+      : verdict?.do === 'take'
+        ? { ...shown, label: `${shown.label}, from ${verdict.from}`, kind: 'update', as: 'move', fields: [] }
+        : { ...shown, ...(isAdoption(verdict) ? { adopts: true as const } : {}), fields: fields.map(({ path, before, after }) => ({ path, before, after })) },
   );
 
 /** Builds a resource's ledger entry. `run` and `fence` keep their values from creation, so a rollback deletes only what its own run created. */

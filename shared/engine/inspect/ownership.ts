@@ -1,7 +1,9 @@
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { entryOf, isIntent } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import type { BasePorts, WorkerPorts } from '../../runtime/ports.ts';
 import { type Claim, isAbandoned, readClaim } from '../../store/lease/claim.ts';
+import { ownedEntry } from '../../store/lease/uses.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { Ownership } from './evaluate-resource.ts';
@@ -10,6 +12,7 @@ import type { Ownership } from './evaluate-resource.ts';
 export interface OwnershipState {
   readonly entry: Entry | undefined;
   readonly owner: Ownership;
+  readonly claim?: Claim;
   /** Set if the entry belongs to a line that is no longer in the plan. The current line counts as its new name and inherits the entry. */
   readonly inherited?: { readonly from: LedgerLine; readonly claim: Claim };
 }
@@ -24,25 +27,42 @@ interface OwnershipQuery {
   readonly predecessor?: string | undefined;
 }
 
-/** Finds a resource's owner from this line's entry, or else from the claim. Reads the claimant's ledger line to detect abandoned claims and renames. */
+/**
+ * Finds a resource's owner from its claim, because a protected line can take a resource from this one at any time (P10). Reads the claimant's
+ * ledger line to detect abandoned claims and renames.
+ */
 export async function readOwnership(
   ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
   query: OwnershipQuery,
   identity: Identity,
 ): Promise<OwnershipState> {
   const entry = entryOf(query.ledger, identity);
-  if (entry?.takenFrom !== undefined) return ownershipDuringTransfer(ports, query, identity, entry);
-  if (entry) return { entry, owner: { by: 'us' } };
+  // Stacks are never shared.
+  if (entry?.stack && entry.takenFrom === undefined) return { entry, owner: { by: 'us' } };
   const claim = await readClaim(ports, identity);
-  if (!claim) return { entry: undefined, owner: { by: 'nobody' } };
-  if (claim.scope === query.scope) return ownershipInScope(ports, query, identity, claim);
+  // Without its claim an entry proves nothing: another owner has since deleted or forgotten the resource. An intent takes the claim again.
+  if (!claim) return entry && isIntent(entry) ? { entry, owner: { by: 'us' } } : { entry: undefined, owner: { by: 'nobody' } };
+  const found = await ownershipByClaim(ports, query, identity, claim, entry);
+  return { ...found, claim, ...(found.owner.by === 'us' && found.entry && (claim.handed || found.entry.use) && { entry: ownedEntry(found.entry, claim) }) };
+}
+
+async function ownershipByClaim(
+  ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
+  query: OwnershipQuery,
+  identity: Identity,
+  claim: Claim,
+  entry: Entry | undefined,
+): Promise<OwnershipState> {
+  if (claim.scope === query.scope) {
+    if (entry?.takenFrom !== undefined) return ownershipDuringTransfer(ports, query, claim, entry);
+    return claim.line === query.line ? { entry, owner: { by: 'us' } } : ownershipInScope(ports, query, identity, claim);
+  }
   if (claim.scope === query.predecessor) return ownershipInPredecessor(ports, identity, claim);
-  if (await isAbandoned(ports, claim, identity)) return { entry: undefined, owner: { by: 'nobody' } };
+  if (await isAbandoned(ports, claim, identity)) return { entry: entry && isIntent(entry) ? entry : undefined, owner: { by: 'nobody' } };
   return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
 }
 
 async function ownershipInScope(ports: Pick<WorkerPorts, 'table'>, query: OwnershipQuery, identity: Identity, claim: Claim): Promise<OwnershipState> {
-  if (claim.line === query.line) return { entry: undefined, owner: { by: 'us' } };
   const stillThere = await readRunLine(ports.table, query.run, claim.line);
   if (stillThere) return { entry: undefined, owner: { by: 'other', scope: claim.scope, line: claim.line } };
   const from = await readLedgerLine(ports.table, claim.scope, claim.line);
@@ -60,16 +80,12 @@ async function ownershipInPredecessor(ports: Pick<WorkerPorts, 'table'>, identit
 async function ownershipDuringTransfer(
   ports: BasePorts & Pick<WorkerPorts, 'keys' | 'tools' | 'objects'>,
   query: OwnershipQuery,
-  identity: Identity,
+  claim: Claim,
   entry: Entry,
 ): Promise<OwnershipState> {
-  const claim = await readClaim(ports, identity);
   const from = await readLedgerLine(ports.table, query.scope, entry.takenFrom as string);
-  const due = claim?.scope === query.scope && from !== undefined && entryOf(from, identity) !== undefined;
+  const due = from !== undefined && entryOf(from, entry) !== undefined;
   return { entry, owner: { by: 'us' }, ...(due ? { inherited: { from, claim } } : {}) };
 }
 
-export function entryOf(line: LedgerLine | undefined, identity: Identity): Entry | undefined {
-  const wanted = identityHash(identity);
-  return line?.entries.find((entry) => entry.key === identity.key && identityHash(entry) === wanted);
-}
+export { entryOf };

@@ -25,6 +25,7 @@ import { rollbackNotes } from '../inspect/keep-previous.ts';
 import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
 import { parentOf } from '../inspect/parent.ts';
 import { rotationNote } from '../inspect/rotation.ts';
+import { sharingNotes } from '../inspect/shared-use.ts';
 import { findUnmanaged } from '../inspect/unmanaged.ts';
 import { withPlannedRedeploy } from '../redeploy/promotions.ts';
 import { hasOpenToolJob, planStack, waitingStack } from '../stacks/plan.ts';
@@ -164,6 +165,7 @@ async function toJobResult(job: InspectContext, found: Inspection, pending: read
       ...reconciledNote(inspection),
       ...rollbackNotes(job, inspection),
       ...adoptedNote(job, inspection),
+      ...sharingNotes(job, inspection.resources),
       ...unselectedNote(job, inspection.resources),
     }),
     ...wait,
@@ -226,5 +228,5 @@ function statusOf(inspection: Inspection, pending: boolean): PlannedStatus {
   const verdicts = inspection.resources.map((resource) => resource.verdict.do);
   if (inspection.resources.some(({ verdict }) => verdict.do === 'update' && verdict.adopts)) return 'adopt';
   if (verdicts.includes('create') || verdicts.includes('replace')) return 'create';
-  return verdicts.includes('update') ? 'update' : 'unchanged';
+  return verdicts.includes('update') || verdicts.includes('take') ? 'update' : 'unchanged';
 }

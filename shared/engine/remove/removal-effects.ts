@@ -1,9 +1,12 @@
 /** The effects of removing ledger entries, used both to request approval and to check the removal against it. */
+
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import type { Holder } from '../../store/lease/claim.ts';
+import { userPaths } from '../../store/lease/uses.ts';
 
 /** Selects entries in removal order, which is the reverse of creation order. */
 export const newestFirst = ({ entries }: LedgerLine, only: (entry: Entry) => boolean): Entry[] =>
@@ -14,6 +17,9 @@ export const differsFromEntry = (entry: Entry, found: Fingerprint): boolean =>
   !isIntent(entry) && entry.fingerprint !== undefined && entry.kept === undefined && compareFingerprints(entry.fingerprint, found) === 'different';
 
 export const deleteEffect = (entry: Entry, found: Fingerprint): Effect => ({ ...entryEffect(entry, 'delete'), before: found });
+
+/** Adds the previews that a protected removal affects. */
+export const naming = (users: readonly Holder[], effect: Effect): Effect => ({ ...effect, paths: userPaths(users) });
 
 export const restoreOriginalEffect = (entry: Entry, found: Fingerprint): Effect => ({
   ...entryEffect(entry, 'update'),

@@ -3,10 +3,11 @@ import { type Entry, isIntent, isOneTimeEntry } from '../../model/ledger/entry.t
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import { readClaim } from '../../store/lease/claim.ts';
+import { holderLabels } from '../../store/lease/uses.ts';
 import { type LedgerContext, toLookupTarget } from '../apply/intents.ts';
 import { matchesIntent } from '../inspect/evaluate-resource.ts';
-import { deleteEffect, differsFromEntry, entryEffect, newestFirst, restoreOriginalEffect, undoRequestEffect } from './removal-effects.ts';
+import { readHold, whyKept } from './release.ts';
+import { deleteEffect, differsFromEntry, entryEffect, naming, newestFirst, restoreOriginalEffect, undoRequestEffect } from './removal-effects.ts';
 import { evaluateOriginalRestore } from './restore-original.ts';
 import { undoTodo } from './undo-one-time.ts';
 
@@ -51,11 +52,16 @@ export async function previewRemoval(context: LedgerReadContext, only: (entry: E
 
 async function previewEntry(context: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {
   if (isOneTimeEntry(entry)) return previewOneTime(context, entry);
-  const claim = await readClaim(context.ports, entry);
-  const isOurs = claim?.scope === context.scope && claim.line === context.ledger.line;
+  const hold = await readHold(context, entry);
+  const left = whyKept(context, hold);
+  if (left !== undefined) return { left };
   // An entry without the claim is a leftover copy and is only dropped. An intent can retake a claim that it lost.
-  if (!isOurs && !(isIntent(entry) && claim === undefined)) return {};
-  return entry.createdBy === 'adopted' ? previewAdopted(context, entry) : previewOwned(context, entry);
+  if (!hold.owns && !(isIntent(entry) && hold.claim === undefined)) return {};
+  const removal = await (hold.entry.createdBy === 'adopted' ? previewAdopted : previewOwned)(context, hold.entry);
+  const { effect, change } = removal;
+  if (hold.users.length === 0 || !effect || !change) return removal;
+  const label = `${change.label}, still used by ${holderLabels(hold.users, context.run)}`;
+  return { ...removal, effect: naming(hold.users, effect), change: { ...change, label } };
 }
 
 async function previewOwned({ ports, callOf }: LedgerReadContext, entry: Entry): Promise<EntryRemoval> {

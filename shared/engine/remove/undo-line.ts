@@ -1,12 +1,16 @@
 import { isRetryableError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type Entry, isIntent, isOneTimeEntry, type LedgerLine, type UndoOutcome } from '../../model/ledger/entry.ts';
+import { isRollingBack } from '../../model/phase/phase.ts';
 import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
-import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
+import { type Claim, dropClaim, saveClaim } from '../../store/lease/claim.ts';
+import { holderLabels } from '../../store/lease/uses.ts';
 import { type LedgerContext, replaceEntry, resolveIntents, toLookupTarget } from '../apply/intents.ts';
 import { underParentLock } from '../inspect/parent.ts';
-import { deleteEffect, differsFromEntry, newestFirst } from './removal-effects.ts';
+import type { Hold } from './release.ts';
+import { asAdopted, leaveClaim, readHold, whyKept } from './release.ts';
+import { deleteEffect, differsFromEntry, naming, newestFirst } from './removal-effects.ts';
 import { restoreOriginal } from './restore-original.ts';
 import { undoOneTime } from './undo-one-time.ts';
 
@@ -26,8 +30,9 @@ export interface UndoResult extends UndoOutcome {
 
 /**
  * Deletes a ledger line's resources, newest first. Adopted resources get their original value back where possible and are never deleted. A
- * resource recreated or moved outside Lockkeeper is left in place, and an entry without its claim is only dropped (P4).
- * For each entry: read the claim, reread the resource, delete it, remove the entry, then release the claim using the `writeId` read first. The
+ * resource recreated or moved outside Lockkeeper is left in place, and an entry without its claim is only dropped (P4). A resource in
+ * use passes to a remaining user (P10).
+ * For each entry: read the claim, reread the resource, mark the claim, delete, remove the entry, then release the claim if it is unchanged. The
  * write that removes the entry also stores the outcome, so it survives a crash.
  * @param only selects entries. A rollback selects those that its run created.
  * @param mayWrite checks each effect against the approval, if there is one.
@@ -74,15 +79,50 @@ export function withEntryParentLock<T>({ ports, attempt }: LedgerContext, { adap
 }
 
 async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult): Promise<UndoResult> {
-  const { ports, scope, ledger } = context;
   if (isOneTimeEntry(entry)) return undoOneTimeEntry(context, entry, undone);
-  const claim = await readClaim(ports, entry);
-  // mutation-point: undo.detect-copy
-  const isCopy = claim?.scope !== scope || claim.line !== ledger.line;
-  if (isCopy) return removeEntryAndClaim(context, entry, claim, undone);
+  for (;;) {
+    const hold = await readHold(context, entry);
+    const result = await (hold.owns && !hold.heir ? removeResource : leaveResource)(context, hold, undone);
+    if (result) return result;
+  }
+}
+
+/** Leaves the resource to its owner or heir. Returns undefined if the claim changed meanwhile. */
+async function leaveResource(context: UndoContext, hold: Hold, undone: UndoResult): Promise<UndoResult | undefined> {
+  const retained = hold.heir !== undefined && (await isRetained(context, hold.entry));
+  context.guard.beforeWrite(context.ports.timing.storeTimeout);
+  if (!(await leaveClaim(context, retained ? asAdopted(hold) : hold))) return undefined;
+  const kept = whyKept(context, hold);
+  return removeEntry(context, hold.entry, kept === undefined ? undone : { ...undone, kept: [...undone.kept, kept] });
+}
+
+async function isRetained({ callOf }: UndoContext, entry: Entry): Promise<boolean> {
+  const { op, call } = await callOf(entry);
+  const live = op.retains && (await op.lookup(toLookupTarget(entry), call));
+  return live !== undefined && op.retains?.(live) === true;
+}
+
+/** Marks the claim, so that no use starts during a write. Returns undefined if one has started since the claim was read. */
+function markWriting({ ports, run, guard, attempt }: UndoContext, { claim, entry }: Hold): Promise<Claim | undefined> {
+  guard.beforeWrite(ports.timing.storeTimeout);
+  return saveClaim(ports, entry, claim, { ...(claim as Claim), writing: { run: run.id, until: attempt?.until ?? 0 } });
+}
+
+/** Deletes or restores a resource that no scope of equal rank uses. Returns undefined if the claim changed meanwhile. */
+async function removeResource(context: UndoContext, hold: Hold, undone: UndoResult): Promise<UndoResult | undefined> {
+  const { ports, run, ledger } = context;
+  const { entry, users } = hold;
+  // No approver has seen the previews that a rollback would break.
+  if (users.length > 0 && isRollingBack(run)) {
+    const hint = `To delete it anyway, run \`lockkeeper undo ${run.id.slice(0, 12)}\`.`;
+    throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(users, run)}.`, hint });
+  }
+  let { claim } = hold;
   // mutation-point: undo.keep-adopted
   if (entry.createdBy === 'adopted') {
-    const note = await restoreOriginal(context, entry, context.mayWrite);
+    if (entry.original) claim = await markWriting(context, hold);
+    if (!claim) return undefined;
+    const note = await restoreOriginal(context, entry, (effect) => context.mayWrite(naming(users, effect)));
     if (note === 'moved') return { ...undone, moved: true };
     return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (${note})`] });
   }
@@ -95,8 +135,11 @@ async function undoEntry(context: UndoContext, entry: Entry, undone: UndoResult)
   if (live?.moved) return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (moved outside Lockkeeper)`] });
   const found = live && fingerprint(ports.keys.fingerprint, live.hash);
   // mutation-point: undo.check-delete-effect
-  if (found && !context.mayWrite(deleteEffect(entry, found))) return { ...undone, moved: true };
+  if (found && !context.mayWrite(naming(users, deleteEffect(entry, found)))) return { ...undone, moved: true };
   if (live && op.retains?.(live)) return removeEntryAndClaim(context, entry, claim, { ...undone, kept: [...undone.kept, `${entry.label} (destroy: keep)`] });
+  // mutation-point: use.mark-before-delete
+  if (live) claim = await markWriting(context, hold);
+  if (!claim) return undefined;
   const changed = found ? differsFromEntry(entry, found) : entry.deletedThough === context.run.id;
   const marked = live && changed ? await markChanged(context, entry) : ledger;
   if (live) await op.destroy(live, call);

@@ -6,6 +6,7 @@ import type { PreviousValue } from '../../model/ledger/previous-value.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
+import { holderLabels, ownRank, readUsers } from '../../store/lease/uses.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { toLookupTarget } from '../apply/intents.ts';
 import { isWrittenAround, matchesPendingWrite } from '../inspect/evaluate-resource.ts';
@@ -34,6 +35,8 @@ export async function evaluateRestore(context: LedgerReadContext, entry: Entry):
   const { ports, run, scope, ledger, callOf } = context;
   const claim = await readClaim(ports, entry);
   if (claim?.scope !== scope || claim.line !== ledger.line) return { do: 'leave', reason: 'another line manages it now' };
+  const above = (await readUsers(ports.table, run, entry, claim)).filter(({ rank }) => rank > ownRank(run, ledger));
+  if (above.length > 0) return { do: 'leave', reason: `it is used by ${holderLabels(above, run)}` };
   const { op, call } = await callOf(entry);
   if (op.promotes !== undefined && !entry.foretells) return { do: 'leave', reason: staysPromoted };
   if (!op.restore) return { do: 'leave', reason: `${op.adapter}.${op.name} cannot restore` };

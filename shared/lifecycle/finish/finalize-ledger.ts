@@ -1,7 +1,8 @@
 import { entryCalls } from '../../engine/apply/entry-call.ts';
 import { resolveIntents } from '../../engine/apply/intents.ts';
+import type { Hold, HoldContext } from '../../engine/remove/release.ts';
+import { leaveClaim, readHold } from '../../engine/remove/release.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
-import { together } from '../../errors/together.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -11,11 +12,11 @@ import type { Run } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { runScope } from '../../model/run/run-scope.ts';
-import { findOrphans } from '../../reporting/report/orphans.ts';
+import { findOrphans, orphaned } from '../../reporting/report/orphans.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { BasePorts, Ports, WorkerPorts } from '../../runtime/ports.ts';
 import type { SecretSet } from '../../secrets/secret-set.ts';
-import { dropClaim, readClaim } from '../../store/lease/claim.ts';
+import { dropClaim } from '../../store/lease/claim.ts';
 import { readLedger, removeLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { bulkWrites, inBatches } from '../../table/in-batches.ts';
 import { runKey } from '../../table/keys.ts';
@@ -69,7 +70,7 @@ export async function markOrphans(
     const next = found.entries.get(line.line);
     return next ? replaceEntries(ports, run, tenure, line, next) : line;
   });
-  return { ledger: settled, drift: found.drift };
+  return { ledger: settled, drift: findOrphans(settled, lines).drift };
 }
 
 async function replaceEntries(
@@ -81,14 +82,25 @@ async function replaceEntries(
 ): Promise<LedgerLine> {
   const scope = runScope(run);
   const kept = new Set(next.map(identityHash));
-  const dropped = line.entries.filter((entry) => !kept.has(identityHash(entry)));
-  const claims = await together(dropped.map((entry) => readClaim(ports, entry)));
-  const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries: next });
-  for (const [at, entry] of dropped.entries()) {
-    const claim = claims[at];
-    if (claim?.scope === scope && claim.line === line.line) await dropClaim(ports, entry, claim);
-  }
+  const context = { ports, run, scope, ledger: line };
+  const holds = await inBatches(
+    line.entries.filter((entry) => !kept.has(identityHash(entry))),
+    (entry) => releaseUndeclared(context, entry),
+  );
+  const inherited = holds.flatMap(orphansOf);
+  const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries: [...next, ...inherited] });
+  for (const hold of holds) if (hold.claim && hold.owns && !hold.heir && orphansOf(hold).length === 0) await dropClaim(ports, hold.entry, hold.claim);
   return saved;
+}
+
+/** A use that was handed its resource meanwhile has something to remove after all, so it stays as an orphan. */
+const orphansOf = ({ owns, heir, entry }: Hold): Entry[] => (owns && !heir ? orphaned(entry) : []);
+
+async function releaseUndeclared(context: HoldContext, entry: Entry): Promise<Hold> {
+  for (;;) {
+    const hold = await readHold(context, entry);
+    if (await leaveClaim(context, hold)) return hold;
+  }
 }
 
 /**

@@ -5,6 +5,7 @@ import { type Problem, problemOf } from '../../errors/error.ts';
 import { together } from '../../errors/together.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { countManaged } from '../../model/ledger/entry.ts';
 import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
@@ -140,9 +141,9 @@ function buildFinalReport(
   { ledger, drift, ...gate }: Awaited<ReturnType<typeof markOrphans>> & Pick<RunReport, 'stops' | 'question' | 'decisions'>,
   unresolved?: Problem,
 ): RunReport {
-  const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
+  const managed = countManaged(ledger);
   const outcome = unresolved ? 'failed' : (run.ending ?? roundStatus(run, lines));
-  const status = run.kind === 'destroy' && managed > 0 && outcome === 'complete' ? 'failed' : outcome;
+  const status = run.kind === 'destroy' && ledger.some(({ entries }) => entries.length > 0) && outcome === 'complete' ? 'failed' : outcome;
   const problem = unresolved ? { problem: unresolved } : {};
   const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
   const left = {

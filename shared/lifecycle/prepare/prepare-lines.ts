@@ -16,7 +16,7 @@ import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { deferralReason } from '../../policy/after-merge.ts';
-import { environmentPolicy, hasDashboard, isProtected } from '../../policy/policy.ts';
+import { alwaysProtected, environmentPolicy, environmentsIn, hasDashboard, isProtected } from '../../policy/policy.ts';
 import { count } from '../../render/text/labels.ts';
 import { recordOpenRun } from '../../reporting/dashboard/record-run.ts';
 import { contextOf, isStack, opOf } from '../../runtime/line-call.ts';
@@ -89,6 +89,7 @@ export async function prepareLines(
     ...settings,
     ...flags,
     ...sources,
+    ...protectedByPolicy(loaded.policy),
     warnings: [...settings.warnings, ...shortSecretWarnings(ports)],
     plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
@@ -98,6 +99,11 @@ export async function prepareLines(
   if (entered) await recordOpenRun(ports, entered);
   if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: count(lines.length, 'line') });
   return entered !== undefined;
+}
+
+function protectedByPolicy(policy: Policy): Pick<Run, 'protectedEnvironments'> {
+  const names = environmentsIn(policy).filter((name) => name !== alwaysProtected && isProtected(policy, name));
+  return names.length === 0 ? {} : { protectedEnvironments: names };
 }
 
 /** Only runs of the default branch appear on the dashboard. */
@@ -157,9 +163,20 @@ function ledgerLineWriter(
 }
 
 function specOf(ports: Pick<Ports, 'registry'>, run: Run, line: ActiveLine, order: number, account: Readonly<Record<string, string>> | undefined): LineSpec {
-  const { id, adapter, op, params, provider, needs, recipe, fieldParams } = line;
+  const { id, adapter, op, params, provider, needs, recipe, fieldParams, defaultName } = line;
   const writes = opOf(ports, line).writesEnvironment(params, provider, contextOf(run));
-  const spec = { id, order, adapter, op, params, provider: provider as LineSpec['provider'], needs, dependants: [], ...(recipe && { recipe }) };
+  const spec = {
+    id,
+    order,
+    adapter,
+    op,
+    params,
+    provider: provider as LineSpec['provider'],
+    needs,
+    dependants: [],
+    ...(recipe && { recipe }),
+    ...(defaultName && { defaultName }),
+  };
   return { ...spec, ...(fieldParams && { fieldParams }), ...(account === undefined ? {} : { account }), ...(writes === undefined ? {} : { writes }) };
 }
 

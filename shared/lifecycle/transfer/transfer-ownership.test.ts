@@ -31,7 +31,7 @@ async function withBranch(changes: readonly object[] = lines, branch = 'feat-7')
 
 const held = async (harness: Harness, scope: string) =>
   (await readLedger(harness.memory.table, scope))
-    .flatMap((line) => line.entries.map(({ key, createdBy }) => `${line.line} ${key.slice(6)} ${createdBy}`))
+    .flatMap((line) => line.entries.filter(({ use }) => !use).map(({ key, createdBy }) => `${line.line} ${key.slice(6)} ${createdBy}`))
     .sort();
 const there = (harness: Harness) => harness.provider.names().map((name) => name[0]);
 const deletes = (harness: Harness) => harness.provider.writes.filter(({ method }) => method === 'DELETE').map(({ name }) => name);

@@ -1,4 +1,5 @@
 import { RetryLater } from '../../errors/retry-later.ts';
+import { countManaged } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -90,7 +91,7 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
   const [scope, path] = [scopeKey(from), scopePath(from)];
   const ledger = await readLedger(ports.table, scope);
   const head = (await readHead(ports.table, scope)) as Head;
-  const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
+  const managed = countManaged(ledger);
   const problem = { code: 'SUPERSEDED', message: `Pull request #${run.pullRequest} took over what ${from.scope} managed.` } as const;
   const report = buildReport(run, { status: 'superseded', lines: [], managed, finishedAt: new Date(ports.clock.now()).toISOString(), problem });
   const receipt = { ...ports.redactor.maskJson({ ...report, scope: from.scope }), fence: tenure.fence, ledger, history: head.history, supersededBy: run.scope };

@@ -92,7 +92,7 @@ export function areEffectsApproved(fresh: readonly Effect[], approved: readonly 
 
 /**
  * Whether `fresh` has the approved address and prior state, no unresolved inputs, and only approved attribute changes. A subset of the
- * approved paths is accepted, but an empty one is not, because it leaves nothing to compare.
+ * approved paths is accepted, but an empty one is not, because it leaves nothing to compare. The paths of a delete only name the resource's users.
  */
 function covers(approved: Effect, fresh: Effect, given: GivenOutputs): boolean {
   // An interrupted adoption is already in the ledger, so the retry plans it as an update.
@@ -102,7 +102,7 @@ function covers(approved: Effect, fresh: Effect, given: GivenOutputs): boolean {
   if (resolveAddress(approved, given) !== fresh.address) return false;
   if (!same(approved.before, fresh.before)) return false;
   if (approved.waitsFor.length === 0 && !same(approved.after, fresh.after)) return false;
-  if (fresh.paths.length === 0) return approved.paths.length === 0;
+  if (fresh.paths.length === 0) return approved.paths.length === 0 || fresh.action === 'delete';
   const paths = new Map(approved.paths.map((one) => [one.path, one]));
   return fresh.paths.every((path) => coversPath(paths.get(path.path), path, given));
 }

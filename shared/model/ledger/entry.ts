@@ -3,6 +3,8 @@ import type { ProviderBlock, RecipeRef } from '../config/plan.ts';
 import type { AbandonedJob, ToolRecord } from '../iac/tool-record.ts';
 import type { StoredRequest } from '../op/kinds.ts';
 import type { Outputs, Recall } from '../op/resource.ts';
+import type { Identity } from './identity.ts';
+import { identityHash } from './identity.ts';
 import type { PreviousValue, WrittenCopy } from './previous-value.ts';
 import type { StackEntry } from './stack-entry.ts';
 
@@ -59,6 +61,8 @@ export interface Entry {
   /** Key of the parent object that must be locked before writing the resource. */
   readonly parent?: string;
   readonly orphan?: true;
+  /** The line uses a resource that another scope owns (P10). `createdBy` is then `adopted`, so nothing deletes the resource through this entry. */
+  readonly use?: true;
   /** Fingerprints of the once-only outputs returned when the resource was created. */
   readonly onceFingerprints?: Readonly<Record<string, Fingerprint>>;
   /** Fingerprints of other lines' once-only outputs used in the last write, by reference. */
@@ -151,6 +155,15 @@ export const writtenEnvironments = (...lines: readonly Pick<LedgerLine, 'writes'
 
 /** Whether the entry is a manual step or one-time action. These have no claim and cannot be looked up or rolled back. */
 export const isOneTimeEntry = (entry: Entry): boolean => entry.manual !== undefined || entry.action !== undefined;
+
+export function entryOf(line: Pick<LedgerLine, 'entries'> | undefined, identity: Identity): Entry | undefined {
+  const wanted = identityHash(identity);
+  return line?.entries.find((entry) => entry.key === identity.key && identityHash(entry) === wanted);
+}
+
+/** How many resources the lines manage. Uses of other scopes' resources do not count. */
+export const countManaged = (ledger: readonly Pick<LedgerLine, 'entries'>[]): number =>
+  ledger.reduce((count, { entries }) => count + entries.filter(({ use }) => !use).length, 0);
 
 export const isIntent = (entry: Entry): boolean => entry.createdBy === 'intent';
 /** Whether the resource is still managed but no line declares it. */

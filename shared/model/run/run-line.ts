@@ -24,6 +24,8 @@ export interface LineSpec {
   readonly params: Params;
   readonly recipe?: RecipeRef;
   readonly fieldParams?: FieldParams;
+  /** The plan file gives no `name`, so the op's default applies. */
+  readonly defaultName?: true;
   readonly provider: ProviderBlock;
   /** The provider block resolved to ids. If absent, the worker resolves it. */
   readonly account?: Readonly<Record<string, string>>;
@@ -34,7 +36,7 @@ export interface LineSpec {
   readonly approved?: readonly Effect[];
   /** Merge previews only: why the line cannot be planned before the merge. */
   readonly deferred?: string;
-  /** An error from the op's preflight check. */
+  /** An error from the op's preflight check or, in a removal, the reason why the line's resources must stay. */
   readonly refusal?: Problem;
   readonly warnings?: readonly Problem[];
   /** Attribute paths whose live values policy allows to be displayed. */

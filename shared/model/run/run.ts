@@ -126,6 +126,8 @@ export interface Run {
   readonly gated?: true;
   /** The protected environments that the run writes to. */
   readonly protects?: readonly string[];
+  /** The environments that policy protected when the run was prepared, other than production. */
+  readonly protectedEnvironments?: readonly string[];
   /** Lease duration from policy when the run was prepared. */
   readonly leaseTtlMs?: number;
   /** Lifetime of approval requests, from policy at planning time. */

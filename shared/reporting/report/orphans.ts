@@ -46,7 +46,7 @@ function unwantedIn(line: LedgerLine, ran: RunLine | undefined): ReadonlySet<str
  * Unmodified adopted resources and irreversible actions need no removal, so they are dropped. An overwritten adopted resource is kept so its
  * original value can be restored.
  */
-const orphaned = (entry: Entry): Entry[] => ((entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }]);
+export const orphaned = (entry: Entry): Entry[] => ((entry.createdBy === 'adopted' && !entry.original) || isFinal(entry) ? [] : [{ ...entry, orphan: true }]);
 
 const isFinal = (entry: Entry): boolean => isOneTimeEntry(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
 

@@ -1,22 +1,37 @@
+import type { Entry } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { absent, all, equal } from '../../ports/condition.ts';
 import type { Item } from '../../ports/table.ts';
-import { assertReadableItem, isText } from '../../table/damaged.ts';
+import { assertReadableItem, isRecord, isText } from '../../table/damaged.ts';
 import { claimKey } from '../../table/keys.ts';
+import type { Writer } from '../../table/write.ts';
 import { write } from '../../table/write.ts';
-import { readLedgerLine } from '../ledger/ledger-line.ts';
+import { isEntry, readLedgerLine } from '../ledger/ledger-line.ts';
 import { isLive, type LeasePorts, readLease } from './lease.ts';
 
-/** The global record saying which scope and line own an identity. */
-export interface Claim {
+/** A line that owns or uses a resource. `scope` is a scope key. */
+export interface Holder {
   readonly scope: string;
   readonly line: string;
-  readonly writeId: string;
 }
 
-export type ClaimResult = { readonly ours: true; readonly writeId: string } | { readonly ours: false; readonly owner: Claim };
+/** The global record saying which line owns an identity, and which others use it (P10). */
+export interface Claim extends Holder {
+  readonly writeId: string;
+  readonly users?: readonly Holder[];
+  /** The former owner's entry, until the new owner has copied it to its ledger. */
+  readonly handed?: Entry;
+  /** The owner's job may write or delete the resource until `until`, epoch ms. No use starts meanwhile. */
+  readonly writing?: { readonly run: string; readonly until: number };
+}
 
-const sameOwner = (claim: Claim, scope: string, line: string): boolean => claim.scope === scope && claim.line === line;
+export type ClaimResult =
+  | { readonly ours: true; readonly writeId: string; readonly users?: readonly Holder[] }
+  | { readonly ours: false; readonly owner: Claim };
+
+export const isSameHolder = (a: Holder | undefined, b: Holder): boolean => a?.scope === b.scope && a.line === b.line;
+
+export const isUser = (claim: Claim | undefined, holder: Holder): boolean => claim?.users?.some((user) => isSameHolder(user, holder)) === true;
 
 // mutation-point: claim.read
 export async function readClaim(ports: LeasePorts, identity: Identity): Promise<Claim | undefined> {
@@ -28,6 +43,7 @@ export async function readClaim(ports: LeasePorts, identity: Identity): Promise<
  * old one cannot take it. Another owner's claim is taken only if that owner has no entry for it and is inactive: another scope without a live
  * lease, or an idle line in our scope.
  * @param isIdle whether a line in our scope is absent from our run.
+ * @param writing set if the caller is about to write to the resource.
  */
 export async function takeClaim(
   ports: LeasePorts,
@@ -35,17 +51,18 @@ export async function takeClaim(
   scope: string,
   line: string,
   isIdle: (line: string) => Promise<boolean> = async () => false,
+  writing?: Claim['writing'],
 ): Promise<ClaimResult> {
-  const key = claimKey(identityHash(identity));
   // mutation-point: claim.take
-  const owner = { scope, line, identity: { ...identity } };
+  const owner = { scope, line, ...(writing && { writing }) };
   for (;;) {
     const claim = await readClaim(ports, identity);
-    const mayTake = claim === undefined || sameOwner(claim, scope, line) || (await isReclaimable(ports, claim, identity, scope, isIdle));
+    const mayTake = claim === undefined || isSameHolder(claim, owner) || (await isReclaimable(ports, claim, identity, scope, isIdle));
     // mutation-point: claim.refuse-other-owner
     if (!mayTake) return { ours: false, owner: claim };
-    const taken = await write(ports, key, { put: owner }, claim ? equal('writeId', claim.writeId) : absent);
-    if (taken.won) return { ours: true, writeId: taken.writeId };
+    const kept = claim && (isSameHolder(claim, owner) ? withoutMark(claim) : { users: claim.users ?? [] });
+    const taken = await saveClaim(ports, identity, claim, { ...kept, ...owner });
+    if (taken) return { ours: true, writeId: taken.writeId, ...(taken.users && { users: taken.users }) };
   }
 }
 
@@ -73,13 +90,27 @@ async function hasEntry(ports: LeasePorts, claim: Claim, identity: Identity): Pr
   return line?.entries.some((entry) => identityHash(entry) === wanted) === true;
 }
 
+/**
+ * Replaces a claim if it has not changed since it was read. Older versions would ignore its users and delete the resource, so a shared claim
+ * has format 2, which they refuse.
+ * @returns the new claim, or undefined if another write came first.
+ */
+export async function saveClaim(ports: Writer, identity: Identity, seen: Claim | undefined, next: Omit<Claim, 'writeId'>): Promise<Claim | undefined> {
+  const { scope, line, handed, writing } = next;
+  const others = (next.users ?? []).filter((user, at, all) => !isSameHolder(user, next) && all.findIndex((one) => isSameHolder(one, user)) === at);
+  const users = others.map((user): Holder => ({ scope: user.scope, line: user.line }));
+  const content = { scope, line, ...(users.length > 0 && { users }), ...(handed && { handed }), ...(writing && { writing }) };
+  const { adapter, account, key } = identity;
+  const put = { ...content, identity: { adapter, account, key }, ...((content.users || handed) && { format: 2 }) };
+  const result = await write(ports, claimKey(identityHash(identity)), { put }, seen ? equal('writeId', seen.writeId) : absent);
+  return result.won ? { ...content, writeId: result.writeId } : undefined;
+}
+
+export const withoutMark = ({ writing: _over, ...claim }: Claim): Claim => claim;
+
 /** Moves a claim to another line or scope, if it has not changed since it was read. */
 export async function moveClaim(ports: LeasePorts, identity: Identity, seen: Claim, line: string, scope: string = seen.scope): Promise<boolean> {
-  const key = claimKey(identityHash(identity));
-  const { adapter, account } = identity;
-  const owner = { scope, line, identity: { adapter, account, key: identity.key } };
-  const result = await write(ports, key, { put: owner }, equal('writeId', seen.writeId));
-  return result.won;
+  return (await saveClaim(ports, identity, seen, { ...withoutMark(seen), scope, line })) !== undefined;
 }
 
 /** Deletes a claim if it still has the `writeId` read before its entry was removed. Matching on the owner could delete a later run's claim. */
@@ -89,6 +120,15 @@ export async function dropClaim(ports: LeasePorts, identity: Identity, seen: Cla
 }
 
 function claimOf(item: Item | undefined): Claim | undefined {
-  if (item) assertReadableItem(item, `The claim ${item.pk}`, 1, ({ scope, line, writeId }) => isText(scope) && isText(line) && isText(writeId));
-  return item && { scope: item['scope'] as string, line: item['line'] as string, writeId: item['writeId'] as string };
+  if (!item) return undefined;
+  assertReadableItem(item, `The claim ${item.pk}`, 2, isClaim);
+  const { pk: _pk, sk: _sk, format: _format, identity: _identity, ...claim } = item;
+  return claim as unknown as Claim;
+}
+
+const isHolder = (value: unknown): boolean => isRecord(value) && isText(value['scope']) && isText(value['line']);
+
+function isClaim(item: Item): boolean {
+  const { writeId, users = [], handed } = item;
+  return isHolder(item) && isText(writeId) && Array.isArray(users) && users.every(isHolder) && (handed === undefined || isEntry(handed));
 }

@@ -78,5 +78,5 @@ export function ledgerLineOf(item: Item): LedgerLine {
 export const isValidLedgerLine = ({ line, version, fence, needs, entries }: Readonly<Record<string, unknown>>): boolean =>
   isText(line) && isText(version) && isNumber(fence) && Array.isArray(needs) && Array.isArray(entries) && entries.every(isEntry);
 
-const isEntry = (entry: unknown): boolean =>
+export const isEntry = (entry: unknown): boolean =>
   isRecord(entry) && isText(entry['adapter']) && isText(entry['op']) && isText(entry['key']) && isText(entry['createdBy']) && isRecord(entry['account']);

@@ -1,13 +1,15 @@
 import { ownerText } from '../../engine/inspect/ownership-conflict.ts';
-import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import { absent, all, type Condition, equal, lacks, present } from '../../ports/condition.ts';
 import type { Item, Key } from '../../ports/table.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { isAbandoned, readClaim, takeClaim } from '../../store/lease/claim.ts';
-import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
+import type { Claim, Holder } from '../../store/lease/claim.ts';
+import { isAbandoned, isUser, readClaim, saveClaim, takeClaim } from '../../store/lease/claim.ts';
+import { rankOf } from '../../store/lease/uses.ts';
+import { LedgerConflict, readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { headKey, ledgerKey, type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
@@ -38,7 +40,11 @@ export async function previewLineRecovery(
   const foreign: Outcome['foreign'][number][] = [];
   for (const entry of line.entries.filter((one) => !isOneTimeEntry(one))) {
     const claim = await readClaim(ports, entry);
-    const ours = !claim || (claim.scope === scope && claim.line === line.line) || (await isAbandoned(ports, claim, entry));
+    const ours =
+      !claim ||
+      (await isUse(ports, entry, claim, scope, line)) ||
+      (claim.scope === scope && claim.line === line.line) ||
+      (await isAbandoned(ports, claim, entry));
     if (!ours) foreign.push({ label: entry.label, owner: ownerText(claim) });
   }
   const taken = new Set(foreign.map(({ label }) => label));
@@ -64,6 +70,10 @@ export async function recoverLine(job: RecoveryContext, line: LedgerLine, found:
       continue;
     }
     guard.beforeWrite(ports.timing.storeTimeout);
+    if (await recoverUse(ports, entry, scope, line)) {
+      entries.push(entry);
+      continue;
+    }
     const claim = await takeClaim(ports, entry, scope, line.line);
     if (claim.ours) entries.push(entry);
     else foreign.push({ label: entry.label, owner: ownerText(claim.owner) });
@@ -73,6 +83,27 @@ export async function recoverLine(job: RecoveryContext, line: LedgerLine, found:
   await put(job, ledgerKey(scope, line.line), content, found);
   return { line: line.line, does: 'restore', resources: entries.map(({ label }) => label), foreign };
 }
+
+/** A protected line whose resource a preview has claimed meanwhile returns as a user, so that the preview cannot delete it (P10). */
+async function isUse({ table }: Ports, entry: Entry, claim: Claim | undefined, scope: string, line: LedgerLine): Promise<boolean> {
+  if (entry.use || isUser(claim, { scope, line: line.line })) return true;
+  if (!claim || entry.stack || claim.scope === scope) return false;
+  const owner = await readLedgerLine(table, claim.scope, claim.line);
+  return entryOf(owner, entry) !== undefined && rankOf(claim.scope, owner) < rankOf(scope, line);
+}
+
+/** A use is listed in its claim again, but never takes one: the owner may be recovered later. Returns false if the entry is no use. */
+async function recoverUse(ports: Ports, entry: Entry, scope: string, line: LedgerLine): Promise<boolean> {
+  const holder = { scope, line: line.line };
+  for (;;) {
+    const claim = await readClaim(ports, entry);
+    if (!(await isUse(ports, entry, claim, scope, line))) return false;
+    if (await saveClaim(ports, entry, claim, { ...(claim ?? noOwner), users: [...(claim?.users ?? []), holder] })) return true;
+  }
+}
+
+/** Has neither lease nor ledger, so its claim counts as abandoned. Whoever takes that keeps its users. */
+const noOwner: Holder = { scope: 'none', line: 'none' };
 
 /** Restores the head's history, tombstone and successor from a receipt. Open runs and pending events are not in receipts and cannot be restored. */
 export async function recoverHead(job: RecoveryContext, receipt: LatestReceipt, found: ItemState<unknown>): Promise<void> {

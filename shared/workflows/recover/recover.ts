@@ -3,6 +3,7 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { leaseHeld } from '../../lifecycle/prepare/take-lease.ts';
+import { countManaged } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -76,7 +77,7 @@ async function record(ports: Ports, run: Run, good: ReadableReceipt, tenure: Ten
   const ledger = await readLedger(ports.table, scope);
   const head = await readHead(ports.table, scope);
   if (!head) throw new RetryLater('the restored scope head is missing', 1);
-  const managed = ledger.reduce((count, line) => count + line.entries.length, 0);
+  const managed = countManaged(ledger);
   const report = ports.redactor.maskJson(
     buildReport(withChainWarning(run, good), { status: 'complete', lines: [], managed, finishedAt: iso(ports), recovery }),
   );

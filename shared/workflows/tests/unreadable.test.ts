@@ -50,7 +50,7 @@ const damages: readonly [string, (harness: Harness) => Promise<unknown>, Code, r
   ['a lease without a fence', set('LEASE', { fence: 'one' }), 'RECEIPT_CORRUPT', writers],
   ['a lease of a newer format', set('LEASE', { format: 2 }), 'RECEIPT_VERSION', writers],
   ['a claim without an owner', claim({ scope: 1 }), 'RECEIPT_CORRUPT', writers],
-  ['a claim of a newer format', claim({ format: 2 }), 'RECEIPT_VERSION', writers],
+  ['a claim of a newer format', claim({ format: 3 }), 'RECEIPT_VERSION', writers],
   ['a receipt that is not JSON', receipt('{"format":1,'), 'RECEIPT_CORRUPT', every],
   ['a receipt that is none', receipt('{"format":1}'), 'RECEIPT_CORRUPT', every],
   ['a receipt of a newer format', receipt('{"format":2,"run":"r","ledger":[]}'), 'RECEIPT_VERSION', every],

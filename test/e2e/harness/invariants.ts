@@ -5,6 +5,7 @@ import type { Run } from '../../../shared/model/run/run.ts';
 import type { Item } from '../../../shared/ports/table.ts';
 import { digestOf } from '../../../shared/store/receipts/chain.ts';
 import type { LatestReceipt } from '../../../shared/store/receipts/receipt.ts';
+import { withoutUses } from '../../support/invariants/uses.ts';
 import { canaries, type EmulatorHarness, isPausedOrDone } from './harness.ts';
 import { everyItem, everyVersion } from './stored.ts';
 
@@ -68,7 +69,7 @@ export async function expectIdleInvariants(harness: EmulatorHarness): Promise<vo
     dead: Object.entries(await harness.stack.queueDepths()).filter(([id, depth]) => id.includes('Dead') && depth.visible + depth.inFlight > 0),
   }).toEqual({ heldLeases: [], movingRuns: [], openIntakes: [], leftovers: [], intents: [], dead: [] });
 
-  const owned = ledger.flatMap((item) => entriesOf(item).map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${item['line']}`));
+  const owned = ledger.flatMap((item) => withoutUses(items, item).map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${item['line']}`));
   const claimed = items.filter((item) => item.sk === 'CLAIM').map((item) => `${item.pk.slice('CLAIM#'.length)} ${item['scope']} ${item['line']}`);
   expect(claimed.sort()).toEqual(owned.sort());
 }

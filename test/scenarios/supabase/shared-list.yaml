@@ -10,7 +10,7 @@ plan:
 world: [{ supabase.redirects: { list: https://old.example } }]
 steps:
   - open: feat
-    meanwhile: { at: GET /**/auth, after: 5, do: [{ edit: [{ supabase.redirects: { list: https://old.example } }] }] }
+    meanwhile: { at: GET /**/auth, after: 6, do: [{ edit: [{ supabase.redirects: { list: https://old.example } }] }] }
     expect: { status: complete, lines: { old: unchanged, new: applied }, writes: 2 }
   - close: true
     expect: { status: complete, writes: 1, kept: [~old.example] }

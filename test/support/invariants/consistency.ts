@@ -4,6 +4,7 @@ import type { Item } from '../../../shared/ports/table.ts';
 import type { Harness } from '../harness/harness.ts';
 import { brokenReceipts } from './receipts.ts';
 import { decryptableRunItems } from './run-secrets.ts';
+import { withoutUses } from './uses.ts';
 
 /**
  * Checks an idle system: runs are finished (I11), no lease is live (I9), entries, claims and resources other than `foreign` match (I2, I8), no
@@ -14,7 +15,7 @@ export function consistencyViolations(harness: Harness, foreign: readonly string
   const wrong: string[] = [];
   const entries = items
     .filter((item) => item.sk.startsWith('LEDGER#'))
-    .flatMap((item) => ownedEntries(item))
+    .flatMap((item) => ownedEntries(items, item))
     .filter(({ entry }) => !isOneTimeEntry(entry));
   for (const { entry, owner } of entries) {
     const claim = items.find((item) => item.pk === `CLAIM#${identityHash(entry)}`);
@@ -41,8 +42,8 @@ export function abandonedClaims(harness: Harness): string[] {
   return items.filter((item) => item.pk.startsWith('CLAIM#') && !held.has(item.pk.slice('CLAIM#'.length))).map((item) => item.pk);
 }
 
-function ownedEntries(item: Item): { entry: Entry; owner: string }[] {
-  return (item['entries'] as Entry[]).map((entry) => ({ entry, owner: `${item.pk.slice('SCOPE#'.length)} ${item['line']}` }));
+function ownedEntries(items: readonly Item[], item: Item): { entry: Entry; owner: string }[] {
+  return withoutUses(items, item).map((entry) => ({ entry, owner: `${item.pk.slice('SCOPE#'.length)} ${item['line']}` }));
 }
 
 const placeOf = (entry: Entry) => (entry.account['place'] === 'here' ? '' : `${entry.account['place']}/`);

@@ -1,5 +1,5 @@
-import type { Entry } from '../../../../shared/model/ledger/entry.ts';
 import { identityHash } from '../../../../shared/model/ledger/identity.ts';
+import { withoutUses } from '../../../support/invariants/uses.ts';
 import { entriesIn } from '../observed-harness.ts';
 import type { Observations } from '../state.ts';
 
@@ -10,7 +10,7 @@ export function inconsistencies(stage: Observations): string[] {
   const claims = new Map(items.filter((item) => item.sk === 'CLAIM').map((item) => [item.pk, `${String(item['scope'])} ${String(item['line'])}`]));
   const owned = items
     .filter((item) => item.sk.startsWith('LEDGER#'))
-    .flatMap((item) => (item['entries'] as Entry[]).map((entry) => ({ entry, owner: `${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}` })));
+    .flatMap((item) => withoutUses(items, item).map((entry) => ({ entry, owner: `${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}` })));
   const unclaimed = owned.filter(({ entry, owner }) => claims.get(`CLAIM#${identityHash(entry)}`) !== owner && entry.takenFrom === undefined);
   const known = new Set(entriesIn(harness).flatMap(({ id }) => id ?? []));
   const lost = harness.provider.things().filter((thing) => ours.has(thing.id) && !known.has(thing.id) && !moved.has(thing.id));

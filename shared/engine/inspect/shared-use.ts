@@ -1,0 +1,84 @@
+/** Adjusts the verdicts on resources that several scopes hold (P10). Writes nothing. */
+
+import type { Problem } from '../../errors/error.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
+import { moveCommand } from '../../model/run/move-command.ts';
+import { runAddress } from '../../model/run/run-scope.ts';
+import type { Claim } from '../../store/lease/claim.ts';
+import { isUser } from '../../store/lease/claim.ts';
+import { handedEntry, holderLabel, holderLabels, ownedEntry, ownRank, rankOf, readUsers } from '../../store/lease/uses.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { scopeAddress, scopeKey } from '../../table/keys.ts';
+import type { EvaluatedResource, InspectContext } from './context.ts';
+import { ownerText } from './ownership-conflict.ts';
+
+/** A protected line takes a preview's resource, and a second repository is refused a default name. */
+export async function withOtherOwner(job: InspectContext, resource: EvaluatedResource): Promise<EvaluatedResource> {
+  const { ports, run, scope, line } = job;
+  const { standing, verdict, identity, live } = resource;
+  const { claim } = standing;
+  if (standing.owner.by !== 'other' || !claim || claim.scope === scope) return resource;
+  if (line.spec.defaultName && scopeAddress(claim.scope).repository !== run.repository.id) return refused(resource, defaultNameTaken(job, resource, claim));
+  const rank = ownRank(run, line.spec);
+  // A recorded user may also take a resource that no longer matches. Neither side could change it otherwise.
+  if (rank === 0 || !live || (verdict.do !== 'rely' && !isUser(claim, { scope, line: line.spec.id }))) return withMoveHint(job, resource, claim);
+  const ledger = await readLedgerLine(ports.table, claim.scope, claim.line);
+  if (rankOf(claim.scope, ledger, run) >= rank) return withMoveHint(job, resource, claim);
+  const held = ownedEntry(entryOf(ledger, identity), claim);
+  return { ...resource, standing: { ...standing, entry: held && handedEntry(held) }, verdict: { do: 'take', from: holderLabel(claim, run) } };
+}
+
+/** An owner may not change what a higher rank uses, or recreate what its own rank uses. Other users are named in the plan. */
+export async function withUsers(job: InspectContext, resource: EvaluatedResource): Promise<EvaluatedResource> {
+  const { ports, run, scope, line } = job;
+  const { standing, verdict, identity, change } = resource;
+  if (!standing.claim?.users || (verdict.do !== 'update' && verdict.do !== 'replace')) return resource;
+  const users = (await readUsers(ports.table, run, identity, standing.claim)).filter((user) => user.scope !== scope);
+  const rank = ownRank(run, line.spec);
+  const blocking = users.filter((user) => user.rank > rank || (verdict.do === 'replace' && user.rank === rank));
+  if (blocking.length === 0) return users.length === 0 ? resource : { ...resource, users };
+  const message = `Line ${line.spec.id} cannot ${verdict.do === 'replace' ? 'recreate' : 'change'} ${change.label}: it is used by ${holderLabels(blocking, run)}.`;
+  return refused(resource, { code: verdict.do === 'replace' ? 'RESOURCE_IN_USE' : 'OWNED_BY_OTHER_SCOPE', message, hint: ownResourceHint });
+}
+
+const ownResourceHint = 'Give the line a resource of its own, for example with `${ctx.scope}` in its name.';
+
+const refused = (resource: EvaluatedResource, problem: Problem): EvaluatedResource => ({ ...resource, verdict: { do: 'refuse', problem } });
+
+function defaultNameTaken({ run, line }: InspectContext, { change }: EvaluatedResource, { scope, line: owner }: Claim): Problem {
+  const name = JSON.stringify(`${slugOf(run.repository.name)}-\${ctx.env}-\${ctx.slug}`);
+  return {
+    code: 'OWNED_BY_OTHER_SCOPE',
+    message: `${change.label} belongs to another repository: ${ownerText({ scope, line: owner })}. Default names do not include the repository.`,
+    hint: `Give line ${line.spec.id} a \`name\`, such as ${name}. To share the resource on purpose, set \`name\` to its current name.`,
+    details: { key: change.key, owner: { scope, line: owner } },
+  };
+}
+
+const slugOf = (name: string): string => name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
+
+/** Two plans declare the resource, so Lockkeeper did not move it by itself. */
+function withMoveHint({ run, line }: InspectContext, resource: EvaluatedResource, claim: Claim): EvaluatedResource {
+  const { verdict } = resource;
+  const { plan } = scopeAddress(claim.scope);
+  if (verdict.do !== 'refuse' || scopeKey({ ...runAddress(run), plan }) !== claim.scope) return resource;
+  const move = moveCommand({ plan, line: claim.line }, { plan: run.plan.name, line: line.spec.id }, run);
+  return refused(resource, { ...verdict.problem, hint: `If the line moved, remove it from plan ${plan}, or run \`${move}\`.` });
+}
+
+/** Tells the reader of a plan or receipt whose resources the line takes, uses or changes. */
+export function sharingNotes({ run, scope }: Pick<InspectContext, 'run' | 'scope'>, resources: readonly EvaluatedResource[]): Readonly<Record<string, string>> {
+  const note = (name: string, text: (resource: EvaluatedResource) => string | false | undefined): Record<string, string> => {
+    const texts = resources.flatMap((resource) => text(resource) || []);
+    return texts.length === 0 ? {} : { [name]: texts.join('; ') };
+  };
+  return {
+    ...note('takes', ({ verdict, change }) => verdict.do === 'take' && `${change.label} from ${verdict.from}, which then cannot change or delete it`),
+    ...note(
+      'uses',
+      ({ verdict, change, standing: { claim } }) =>
+        verdict.do === 'rely' && claim && claim.scope !== scope && `${change.label}, owned by ${holderLabel(claim, run)}`,
+    ),
+    ...note('affects', ({ users, change }) => users && `${change.label} is also used by ${holderLabels(users, run)}`),
+  };
+}

@@ -1,0 +1,18 @@
+import type { Run } from './run.ts';
+import { scopeFlagsOf, shellQuote } from './suggested-commands.ts';
+
+/** A line of a plan, by the plan's name. */
+export interface PlanLineRef {
+  readonly plan: string;
+  readonly line: string;
+}
+
+/** The command that transfers a line's resources between two plans of the run's environment and scope. */
+export function moveCommand(from: PlanLineRef, to: PlanLineRef, run: Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>): string {
+  const renamed = to.line === from.line ? '' : ` --as ${shellQuote(to.line)}`;
+  return `lockkeeper move ${shellQuote(from.line)} --to ${shellQuote(to.plan)}${renamed}${flagsForPlan(run, from.plan)}`;
+}
+
+/** The flags that select another plan, by name or path, in the run's environment and scope. */
+export const flagsForPlan = (run: Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>, plan: string): string =>
+  `${scopeFlagsOf({ ...run, plan: { name: 'main', path: 'release.plan.yaml' } })} --plan ${shellQuote(plan)}`;

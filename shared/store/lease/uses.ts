@@ -1,0 +1,110 @@
+/** Who else holds a resource, and how ownership passes between holders (P10). */
+
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { PathEffect } from '../../model/approval/effect.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
+import type { Run } from '../../model/run/run.ts';
+import { environmentsOf } from '../../model/run/run-scope.ts';
+import { mainScope } from '../../plan/scope.ts';
+import { alwaysProtected } from '../../policy/policy.ts';
+import type { Table } from '../../ports/table.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { scopeAddress } from '../../table/keys.ts';
+import { readLedgerLine } from '../ledger/ledger-line.ts';
+import { readRunLine } from '../runs/run-store.ts';
+import type { Claim, Holder } from './claim.ts';
+import type { LeasePorts } from './lease.ts';
+
+/**
+ * 2: a protected line of the default branch. 1: a protected line elsewhere. 0: any other line, such as a preview's.
+ * Ownership passes only to an equal or higher rank.
+ */
+export type Rank = 0 | 1 | 2;
+
+/** A holder whose ledger has the resource. */
+export interface Peer extends Holder {
+  readonly rank: Rank;
+  readonly entry: Entry;
+}
+
+const rankIn = (scope: string, isProtected: boolean): Rank => (!isProtected ? 0 : scope === mainScope ? 2 : 1);
+
+/** The rank of one of the run's own lines, by current policy. */
+export const ownRank = (run: Run, line: Pick<LedgerLine, 'writes' | 'wrote'>): Rank =>
+  rankIn(
+    run.scope,
+    environmentsOf(run, line).some((name) => name === alwaysProtected || run.protects?.includes(name)),
+  );
+
+type PolicyOfRun = Pick<Run, 'repository' | 'protectedEnvironments'>;
+
+/** A line of the run's repository also counts as protected if policy has protected its environment since the line last ran. */
+export function rankOf(scope: string, line: LedgerLine | undefined, run?: PolicyOfRun): Rank {
+  const address = scopeAddress(scope);
+  const names = [alwaysProtected, ...((run?.repository.id === address.repository && run.protectedEnvironments) || [])];
+  return rankIn(address.scope, line?.protected === true || environmentsOf(address, line ?? {}).some((name) => names.includes(name)));
+}
+
+/** The claim's users, highest rank first. A user whose ledger no longer has the resource is gone, and is left out. */
+export async function readUsers(table: Table, run: PolicyOfRun, identity: Identity, { users = [] }: Pick<Claim, 'users'>): Promise<Peer[]> {
+  const found = await inBatches(users, async ({ scope, line }): Promise<Peer[]> => {
+    const ledger = await readLedgerLine(table, scope, line);
+    const entry = entryOf(ledger, identity);
+    return entry ? [{ scope, line, entry, rank: rankOf(scope, ledger, run) }] : [];
+  });
+  return found.flat().sort((a, b) => b.rank - a.rank);
+}
+
+/** Whether the owner's job may still write to the resource. The wait for it is bounded, so two runs cannot block each other. */
+export async function isBeingWritten({ table, clock, timing }: LeasePorts, { writing, line }: Claim): Promise<boolean> {
+  if (!writing || clock.now() > writing.until + 2 * timing.skew) return false;
+  return (await readRunLine(table, writing.run, line))?.result === undefined;
+}
+
+/** The part of an owner's entry that the next owner needs. The rest describes the former owner's runs and plan. */
+export function handedEntry(entry: Entry): Entry {
+  const {
+    orphan: _orphan,
+    previous: _previous,
+    replaces: _replaces,
+    takenFrom: _takenFrom,
+    deletedThough: _deletedThough,
+    redeployDue: _redeployDue,
+    redeployAfter: _redeployAfter,
+    use: _use,
+    ...handed
+  } = entry;
+  return handed;
+}
+
+/**
+ * The owner's view of a resource: what it was handed, with the credentials and removal settings of its own line.
+ * A use that became the owner without being handed an entry does not know who created the resource, and counts as adopted.
+ */
+export function ownedEntry<E extends Entry | undefined>(own: E, { handed }: Claim): E {
+  if (!own) return own;
+  const { use: _use, ...recorded } = own;
+  if (!handed) return recorded as E;
+  const { provider, sequence, orphan, recipe, recall, fingerprint } = own;
+  const { recipe: _recipe, ...inherited } = handed;
+  // The fingerprint covers the fields that `recall` names, so the two stay together.
+  const settings = recall && canonicalJson(recall) !== canonicalJson(handed.recall ?? null) && { recall, ...(fingerprint && { fingerprint }) };
+  return { ...inherited, provider, sequence, ...(orphan && { orphan }), ...(recipe && { recipe }), ...settings } as E;
+}
+
+/** Names a holder for a reader of `run`'s report, such as `pr-7 (preview)`. */
+export function holderLabel({ scope }: Holder, run: Pick<Run, 'repository' | 'plan'>): string {
+  const at = scopeAddress(scope);
+  const plan = at.plan === run.plan.name ? [] : [`plan ${at.plan}`];
+  const repository = at.repository === run.repository.id ? [] : [`repository ${at.repository}`];
+  return `${at.scope} (${[at.environment, ...plan, ...repository].join(', ')})`;
+}
+
+export const holderLabels = (holders: readonly Holder[], run: Pick<Run, 'repository' | 'plan'>): string =>
+  [...new Set(holders.map((holder) => holderLabel(holder, run)))].sort().join(', ');
+
+/** Binds an approval to the users that it named: one that joins later makes the plan stale. */
+export const userPaths = (users: readonly Holder[]): PathEffect[] =>
+  [...new Set(users.map(({ scope }) => `used by ${scope}`))].sort().map((path) => ({ path }));
