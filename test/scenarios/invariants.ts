@@ -9,6 +9,7 @@ import type { Item } from '../../shared/ports/table.ts';
 import { verifyChain } from '../../shared/store/receipts/verify-chain.ts';
 import { scopePartition } from '../../shared/table/keys.ts';
 import { decryptableRunItems } from '../support/invariants/run-secrets.ts';
+import { withoutUses } from '../support/invariants/uses.ts';
 import { drainQueues, type ScenarioFixture } from './fixture.ts';
 
 const isLedger = (item: Item): boolean => item.sk.startsWith('LEDGER#');
@@ -69,7 +70,7 @@ export function leftoverState({ house }: ScenarioFixture): string[] {
   const left = items.filter((item) => done.has(item.pk) && (item.sk.startsWith('OPEN#') || sealed.has(item)));
   const owned = items.filter(isLedger).flatMap((item) =>
     // One-time actions have no provider resource, and so no claim.
-    (item['entries'] as Entry[])
+    withoutUses(items, item)
       .filter((entry) => !isOneTimeEntry(entry))
       .map((entry) => `${identityHash(entry)} ${item.pk.slice('SCOPE#'.length)} ${String(item['line'])}`),
   );
