@@ -1,5 +1,6 @@
 /** Provider-independent tests that every op must pass. Describe an op with an {@link OpTrial} to run them. */
 import { describe, expect, it } from 'vitest';
+import { LockkeeperError } from '../../shared/errors/error.ts';
 import { isKeep, isSecret, type Params, type PlanValue, type ReleaseContext } from '../../shared/model/config/plan.ts';
 import type { OpCall } from '../../shared/model/op/call.ts';
 import { declaredOutputs } from '../../shared/model/op/declared-outputs.ts';
@@ -20,6 +21,8 @@ export interface TrialWorld {
   answerNonsense(): void;
   /** Completes the provider's pending operations. */
   settle(): void;
+  /** Deletes the project, site or other object that holds the resources. Without it, the contract answers every request with 404 instead. */
+  deleteParent?(): void | Promise<void>;
   /** For a provider that `settle` cannot hurry: waits before the next poll. */
   wait?(seconds: number): Promise<void>;
   stop(): Promise<void>;
@@ -185,6 +188,36 @@ export function describeOpContract(trial: OpTrial): void {
         }
       }));
 
+    it('a resource whose parent was deleted counts as gone', () =>
+      withHarness(trial, async (harness) => {
+        const { resources } = await harness.applyAll();
+        const { reading } = await harness.inspect();
+        await harness.deleteParent?.();
+        const call = harness.deleteParent ? harness.call : refusing(harness.call, 'PROVIDER_NOT_FOUND', 404);
+        for (const made of resources) {
+          expect(await op.lookup(remembered(made), call)).toBeUndefined();
+          expect(await op.lookup(remembered({ ...made, id: undefined }), call)).toBeUndefined();
+          // The parent can also disappear between a lookup and its write.
+          const previous = op.capture?.(made.key, reading, harness.params);
+          if (previous) await op.restore?.(made, previous, call);
+          await op.destroy(made, call);
+        }
+        const group = op.redeploy?.group(op.defaults(trial.params, call.context), call.context);
+        if (group === undefined) return;
+        const written = resources.map((made) => ({ ...remembered(made), changedAt: call.now() }));
+        expect((await op.redeploy?.status?.(written, group, call)) ?? 'deployed').toBe('deployed');
+        expect(await op.redeploy?.run(written, group, call)).toBe(false);
+      }));
+
+    it('a resource that the credential cannot reach does not count as gone', () =>
+      withHarness(trial, async (harness) => {
+        const { resources } = await harness.applyAll();
+        const call = refusing(harness.call, 'PROVIDER_AUTH', 403);
+        for (const made of resources)
+          for (const id of [made.id, undefined])
+            await expect(op.lookup(remembered({ ...made, id }), call)).rejects.toMatchObject({ problem: { code: 'PROVIDER_AUTH' } });
+      }));
+
     it('apply and read both return the declared immediate outputs', () =>
       withHarness(trial, async (harness) => {
         const { outputs } = await harness.applyAll();
@@ -212,6 +245,12 @@ const remembered = ({ key, id, recall }: { readonly key: string; readonly id?: s
   key,
   ...(id === undefined ? {} : { id }),
   ...(recall === undefined ? {} : { recall }),
+});
+
+/** The same call, to a provider that fails every request. */
+const refusing = (call: OpCall, code: 'PROVIDER_NOT_FOUND' | 'PROVIDER_AUTH', status: number): OpCall => ({
+  ...call,
+  http: { send: ({ method, path }) => Promise.reject(new LockkeeperError({ code, message: `${method} ${path} returned ${status}.`, details: { status } })) },
 });
 
 const declared = ({ op, params }: OpTrial) => declaredOutputs(op, params);

@@ -8,6 +8,7 @@ export type { AdoptedLine, Op, OutputSpec } from '../model/op/op.ts';
 export type { Applied, FieldChange, LiveResource, Outputs, Previous, Reading, Remembered, ResourceChange } from '../model/op/resource.ts';
 export { fieldHashes, isValue, type Resolved, type ResolvedParams, type Side, sideOf, type Value } from '../model/op/value.ts';
 export { scalar, templated, value } from '../plan/value-forms.ts';
+export { goneOrHidden, orAbsent } from './http/absent.ts';
 export { path } from './http/path.ts';
 export { refusedAsExisting } from './http/refused-create.ts';
 export { sha256, stateDigest } from './params/digest.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { adapters } from '../../adapters.ts';
-import { describeOpContract, type OpTrial } from '../../infra/adapter-testing/op-contract.ts';
+import { describeOpContract, type OpTrial, type TrialWorld } from '../../infra/adapter-testing/op-contract.ts';
 import { demoPages } from '../../infra/simulator/cloudflare/state.ts';
 import { demoFlags } from '../../infra/simulator/launchdarkly/state.ts';
 import { demoDatabase } from '../../infra/simulator/planetscale/state.ts';
@@ -131,9 +131,25 @@ const candidates: readonly Candidate[] = [
   { adapter: 'clerk', op: 'redirect_allow', provider: {}, params: { url: 'https://pr-7.acme.example/sso-callback' } },
 ];
 
+/** Clerk's instance cannot be deleted without its key, and the `http` lines have different parents, so those get the contract's 404s. */
+const deleteParent: Readonly<Record<string, (sim: Sim) => unknown>> = {
+  neon: ({ control }) => control.edit('neon.deleteProject', {}),
+  vercel: ({ control }) => control.edit('vercel.deleteProject', {}),
+  netlify: ({ control }) => control.edit('netlify.deleteSite', {}),
+  cloudflare: ({ control }) => control.edit('cloudflare.deleteProject', {}),
+  launchdarkly: ({ control }) => control.edit('launchdarkly.delete', {}),
+  supabase: ({ control }) => control.edit('supabase.deleteProject', {}),
+  planetscale: ({ control }) => control.edit('planetscale.deleteDatabase', {}),
+};
+
 for (const { adapter, op: name, provider, arrange, destroy = 'removes', secondCreate = 'refused', ...rest } of candidates) {
   const op = registry.find(adapter, name) as Op;
-  describeOpContract({ ...rest, op, credential, destroy, secondCreate, world: () => simWorld(op, provider, arrange) });
+  const remove = deleteParent[adapter];
+  async function world(): Promise<TrialWorld> {
+    const made = await simWorld(op, provider, arrange);
+    return { ...made, ...(remove && { deleteParent: () => void remove(made.sim) }) };
+  }
+  describeOpContract({ ...rest, op, credential, destroy, secondCreate, world });
 }
 
 it('every resource op has a contract test (R1.115)', () => {

@@ -8,6 +8,7 @@ import {
   type Op,
   type OpCall,
   oneValue,
+  orAbsent,
   path,
   type Reading,
   type ResolvedParams,
@@ -50,14 +51,14 @@ export const note: Op<Live> = {
   read,
   diff,
   apply,
-  // Look up by id, or by key if an interrupted create recorded no id.
+  // Look up by id, or by key if an interrupted create recorded no id. A deleted notebook has no notes.
   lookup: async ({ id, key }, call) => {
-    const found = (await notesOf(call)).find((one) => (id === undefined ? keyOf(one.title) === key : one.id === id));
+    const found = (await orAbsent(notesOf(call)))?.find((one) => (id === undefined ? keyOf(one.title) === key : one.id === id));
     return found && { ...resourceOf(found), key };
   },
   destroy: async ({ id }, call) => {
     // Destroying a missing note succeeds.
-    if ((await notesOf(call)).some((one) => one.id === id))
+    if ((await orAbsent(notesOf(call)))?.some((one) => one.id === id))
       await call.http.send({ method: 'DELETE', path: `${placeOf(call)}${path`/${id}`}`, answer: z.unknown() });
   },
   list: async (_params, call) => (await notesOf(call)).map(resourceOf),

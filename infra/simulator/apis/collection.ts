@@ -11,6 +11,8 @@ export interface FakeApi {
   readonly host: RegExp;
   /** Headers that every request must have. Default: a bearer token. */
   readonly headers?: Readonly<Record<string, RegExp>>;
+  /** The response below a deleted parent. Default: the generic API's status for a deleted object. */
+  readonly parentGone?: SimResponse;
   /** Patterns omit the host. */
   readonly routes: Routes<SimContext>;
 }

@@ -7,6 +7,7 @@ const envelope = (result: unknown): Json => ({ success: true, errors: [], messag
 
 export const cloudflare: FakeApi = {
   host: /^api\.cloudflare\.com$/,
+  parentGone: { status: 400, body: { ...envelope(null), success: false, errors: [{ code: 1001, message: 'Invalid zone identifier' }] } },
   routes: collection('/client/v4/zones/:zone/dns_records', {
     methods: ['GET', 'PATCH', 'DELETE'],
     build: (body, serial) => ({ ...body, id: String(serial).padStart(32, '0') }),

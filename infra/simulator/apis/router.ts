@@ -17,7 +17,7 @@ function findRoute({ method, path }: SimRequest) {
   const [, host = ''] = path.split('/');
   for (const api of apis) {
     const found = api.host.test(host) ? route(api.routes, method, path.slice(host.length + 1)) : undefined;
-    if (found) return { ...found, headers: api.headers ?? { authorization: /^Bearer \S/ } };
+    if (found) return { ...found, parentGone: api.parentGone, headers: api.headers ?? { authorization: /^Bearer \S/ } };
   }
   return undefined;
 }
@@ -27,6 +27,9 @@ export const apiRoutes: Routes<SimContext> = Object.fromEntries(
     pattern,
     (request: SimRequest, context: SimContext) => {
       const found = findRoute(request);
+      const { deletedParents = [], settings } = context.world.rest;
+      if (deletedParents.some((parent) => `${request.path}/`.startsWith(`${parent}/`)))
+        return found?.parentGone ?? restError(settings.goneStatus, 'it is gone', 'gone');
       return found ? found.handler({ ...request, params: found.params }, context) : generic(request, context);
     },
   ]),

@@ -18,6 +18,10 @@ export const cloudflareEdits = {
     else env_vars[input.key] = { type: input.secret ? 'secret_text' : 'plain_text', value: input.value };
     return {};
   }),
+  'cloudflare.deleteProject': edit(where, ({ project }, { world: { cloudflare } }) => {
+    cloudflare.projects.splice(cloudflare.projects.indexOf(findOrThrow(`Pages project ${project}`, cloudflare.projects, ({ name }) => name === project)), 1);
+    return {};
+  }),
   /** Configures the project with a Wrangler file. */
   'cloudflare.wrangler': edit(where.extend({ hash: z.string() }), (input, scene) => {
     configAt(input, scene).wrangler_config_hash = input.hash;

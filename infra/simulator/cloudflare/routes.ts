@@ -6,6 +6,7 @@
  * - F3 A secret's value is never returned (cloudflare/terraform-provider-cloudflare#2083). Not verified.
  * - F4 A PATCH without `wrangler_config_hash` clears it. Field verified; the effect is reported by a user and not verified.
  * - F5 The limit is 1,200 requests in five minutes. Verified; error codes and `Retry-After` are not.
+ * - F6 A deleted project returns 404 with code 8000007, and a token without access code 10000. Reported by users, not verified.
  */
 import { z } from 'zod';
 import type { SimContext } from '../state/world.ts';

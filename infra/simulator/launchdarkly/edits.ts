@@ -17,6 +17,14 @@ export const launchDarklyEdits = {
     world.launchdarkly.flags.push(newFlag(input.project, input.flag, input.variations));
     return {};
   }),
+  /** Deletes the flag, or only this environment of its project. A deleted project looks like a deleted flag. */
+  'launchdarkly.delete': edit(where.extend({ environment: z.string().optional() }), ({ project, flag, environment }, { world }) => {
+    const { flags } = world.launchdarkly;
+    const found = findOrThrow(`flag ${flag}`, flags, (one) => one.project === project && one.key === flag);
+    if (environment === undefined) flags.splice(flags.indexOf(found), 1);
+    else for (const one of flags) if (one.project === project) delete one.environments[environment];
+    return {};
+  }),
   /** `variation` is an index. Null removes the target. */
   'launchdarkly.target': edit(target, ({ project, flag, environment, kind, key, variation }, { world }) => {
     const { environments } = findOrThrow(`flag ${flag}`, world.launchdarkly.flags, (one) => one.project === project && one.key === flag);

@@ -6,7 +6,7 @@
  * - L3 An environment that requires approvals returns 405. Environments have a `critical` field. Verified.
  * - L4 Users are in `targets` and other kinds in `contextTargets`. Verified; the empty `user` rows in the latter are not.
  * - L5 Rate limits reset every ten seconds, at `X-Ratelimit-Reset` in epoch ms. Verified; their size is not published.
- * - L6 An unknown `env` is left out of the response. Not verified.
+ * - L6 An unknown `env` is left out of the response, and a deleted flag or project returns 404, as its Terraform provider expects. Verified.
  */
 import { z } from 'zod';
 import { numeric } from '../state/ids.ts';

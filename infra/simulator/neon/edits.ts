@@ -22,6 +22,11 @@ export const neonEdits = {
     found.updatedAt = scene.now;
     return { id: found.id };
   }),
+  'neon.deleteProject': edit(z.strictObject({ project }), (input, scene) => {
+    const { projects } = scene.world.neon;
+    projects.splice(projects.indexOf(neonProject(scene, input.project)), 1);
+    return {};
+  }),
   'neon.delete': edit(z.strictObject({ project, branch }), (input, scene) => {
     const owner = neonProject(scene, input.project);
     const found = branchIn(owner, input.branch);

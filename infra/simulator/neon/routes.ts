@@ -19,6 +19,7 @@
  * - N12 `annotation_value` on create is returned as `annotation.value`. Verified.
  * - N13 Pooled hosts add `-pooler` to the first label. `connection_uri` defaults to the direct host; the adapter accepts either. Host format
  * verified; default not.
+ * - N14 A deleted project returns 404. So does a key that is scoped to another project, with its own message. Reported by users, not verified.
  */
 
 import type { SimContext } from '../state/world.ts';

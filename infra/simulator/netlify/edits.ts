@@ -26,6 +26,11 @@ export const netlifyEdits = {
     variable.secret ||= secret;
     return {};
   }),
+  'netlify.deleteSite': edit(where, ({ site }, scene) => {
+    const { sites } = scene.world.netlify;
+    sites.splice(sites.indexOf(siteIn(scene, site)), 1);
+    return {};
+  }),
   'netlify.push': edit(where.extend({ sha: z.string(), branch: z.string(), review: z.int().nullable().default(null) }), ({ site, ...source }, scene) => ({
     id: addDeploy(scene, siteIn(scene, site), { ...source, title: 'Push' }).id,
   })),

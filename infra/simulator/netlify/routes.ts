@@ -8,6 +8,7 @@
  * - T5 An ignored build ends in state `error`. Reported by users, not verified.
  * - T6 The limits are 500 requests and three builds a minute, with `X-RateLimit-Reset` in epoch seconds and no `Retry-After`. Not verified.
  * - T7 Every write gives a value a new id. Deploys are listed newest first, with their build's `title`. Not verified.
+ * - T8 A deleted site returns 404, and an invalid token 401 (netlify/cli#6736). Reported by users, not verified.
  */
 import type { SimContext } from '../state/world.ts';
 import type { SimRequest, SimResponse } from '../wire/message.ts';

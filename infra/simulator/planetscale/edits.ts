@@ -16,6 +16,11 @@ export const planetScaleEdits = {
     branches.splice(branches.indexOf(branchIn(scene, input.branch)), 1);
     return {};
   }),
+  'planetscale.deleteDatabase': edit(z.strictObject({}), (_input, scene) => {
+    const { database } = branchIn(scene, 'main');
+    scene.world.planetscale.branches = scene.world.planetscale.branches.filter((one) => one.database !== database);
+    return {};
+  }),
   'planetscale.password': edit(z.strictObject({ branch, name: z.string(), role: z.string().default('admin') }), ({ branch: name, ...given }, scene) => ({
     id: addPassword(scene.world.source, branchIn(scene, name), { ...given, createdAt: scene.now }).id,
   })),

@@ -6,6 +6,8 @@
  * - M3 An unknown parent gets the same 404 as an unknown database (planetscale/cli#954). Not verified.
  * - M4 A password's plain text is returned only on creation, and its role cannot be updated. Verified.
  * - M5 A duplicate branch, or a password on an unready branch, returns 422. Password names need not be unique. Not verified.
+ * - M6 A token without access gets the same 404 as a deleted database (planetscale/cli#492). Access to any database allows listing the
+ * organization's. The list's permissions verified; the 404 not.
  */
 import { alphanumeric, mixed } from '../state/ids.ts';
 import type { SimContext } from '../state/world.ts';
@@ -25,6 +27,7 @@ const base = '/organizations/:organization/databases/:database/branches';
 
 export const planetScaleRoutes: Routes<SimContext> = rateLimited<SimContext>(
   {
+    'GET /organizations/:organization/databases': listDatabases,
     [`GET ${base}`]: listBranches,
     [`POST ${base}`]: createBranch,
     [`GET ${base}/:branch`]: onBranch((branch, scene) => ({ status: 200, body: branchShape(branch, scene) })),
@@ -69,6 +72,16 @@ function branchShape(branch: PlanetScaleBranch, scene: SimContext): Json {
 
 function passwordShape({ createdAt, ...password }: PlanetScalePassword): Json {
   return { ...password, access_host_url: 'aws.connect.psdb.cloud', plain_text: null, created_at: new Date(createdAt).toISOString() };
+}
+
+function listDatabases(request: SimRequest, scene: SimContext): SimResponse {
+  const prefix = `${request.params['organization']}/`;
+  const names = new Set(scene.world.planetscale.branches.flatMap(({ database }) => (database.startsWith(prefix) ? database.slice(prefix.length) : [])));
+  return pageOf(
+    request,
+    scene,
+    [...names].map((name) => ({ id: `db${name}`, name })),
+  );
 }
 
 function listBranches(request: SimRequest, scene: SimContext): SimResponse {

@@ -27,6 +27,12 @@ export const restEdits = {
     found.deleted = true;
     return { path: found.path };
   }),
+  /** Deletes a project, zone or other container, so that every request at or below its path fails. */
+  'rest.deleteParent': edit(z.strictObject({ path }), (input, { world: { rest } }) => {
+    for (const object of rest.objects) if (`${object.path}/`.startsWith(`${input.path}/`)) object.deleted = true;
+    rest.deletedParents = [...(rest.deletedParents ?? []), input.path];
+    return {};
+  }),
   /** Deletes and recreates the object, giving it a new id. */
   'rest.recreate': edit(z.strictObject(which), (input, scene) => {
     const found = objectOf(scene, input);

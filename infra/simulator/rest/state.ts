@@ -3,6 +3,8 @@ import type { Json } from '../wire/message.ts';
 /** Simulated generic APIs. Object paths start with the host: `/api.hooks.example/v1/webhooks/wh_1`. */
 export interface RestState {
   readonly objects: RestObject[];
+  /** Paths that were deleted with everything below them. */
+  deletedParents?: readonly string[];
   /** Created objects by idempotency key. */
   readonly performed: Record<string, string>;
   readonly settings: {

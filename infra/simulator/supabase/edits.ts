@@ -20,6 +20,10 @@ export const supabaseEdits = {
     removeBranch(scene.world.supabase, branchIn(scene, input.branch));
     return {};
   }),
+  'supabase.deleteProject': edit(z.strictObject({ project }), (input, { world: { supabase } }) => {
+    for (const one of supabase.branches.filter(({ parent }) => parent === input.project)) removeBranch(supabase, one);
+    return {};
+  }),
   'supabase.redirects': edit(z.strictObject({ project, list: z.string() }), (input, { world }) => {
     const [, found] = findOrThrow(`project ${input.project}`, Object.entries(world.supabase.projects), ([ref]) => ref === input.project);
     found.allowList = input.list;

@@ -8,6 +8,7 @@
  * - B5 Writing back the whole auth config can be rejected (supabase/supabase#37070). Not verified.
  * - B6 A duplicate name returns 409, deleting a persistent branch returns 422, and secret keys are masked without `reveal`. Not verified.
  * - B7 The limit is 120 requests a minute. Not verified.
+ * - B8 A deleted project returns 400, or on some routes 404, with "Resource has been removed". Reported by users, not verified.
  */
 import { mixed } from '../state/ids.ts';
 import type { SimContext } from '../state/world.ts';
@@ -41,8 +42,9 @@ interface ProjectRequest extends SimRequest {
 
 function onProject(handle: (request: ProjectRequest, scene: SimContext) => SimResponse): Handler<SimContext> {
   return (request, scene) => {
-    const { projects, settings } = scene.world.supabase;
+    const { projects, settings, removed } = scene.world.supabase;
     const { ref = '' } = request.params;
+    if (removed?.includes(ref)) return supabaseError(400, 'Resource has been removed');
     if (settings.unknownProjects === 'make') projects[ref] ??= { allowList: null, secret: mixed(scene.world.source, 24) };
     const project = Object.hasOwn(projects, ref) ? projects[ref] : undefined;
     return project ? handle({ ...request, ref, project }, scene) : supabaseError(404, 'Project not found');

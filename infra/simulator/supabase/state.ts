@@ -4,6 +4,8 @@ export interface SupabaseState {
   /** Projects by ref, including those of branches. */
   readonly projects: Record<string, { allowList: string | null; readonly secret: string }>;
   branches: SupabaseBranch[];
+  /** Refs of deleted projects and branches. */
+  removed?: readonly string[];
   readonly settings: {
     unknownProjects: 'refuse' | 'make';
     /** A new branch spends the first half of this time starting, and the second half on migrations. */
@@ -49,4 +51,5 @@ export function addBranch({ supabase, source }: { supabase: SupabaseState; sourc
 export function removeBranch(state: SupabaseState, { ref }: SupabaseBranch): void {
   state.branches = state.branches.filter((one) => one.ref !== ref);
   delete state.projects[ref];
+  state.removed = [...(state.removed ?? []), ref];
 }

@@ -13,8 +13,9 @@ export function listDeployments(request: SimRequest, scene: SimContext): SimResp
   const { query } = request;
   const wanted = query.get('projectId');
   const only = wanted === null ? undefined : findProject(scene, wanted, query.get('teamId'));
+  if (wanted !== null && only === undefined) return vercelError(404, 'not_found', 'Project not found.');
   if (only !== undefined) noticePush(query, scene, only);
-  const projects = wanted === null ? scene.world.vercel.projects : only === undefined ? [] : [only];
+  const projects = only === undefined ? scene.world.vercel.projects : [only];
   const until = numberOf(query, 'until', Number.MAX_SAFE_INTEGER, 0, Number.MAX_SAFE_INTEGER);
   const since = numberOf(query, 'since', -1, 0, Number.MAX_SAFE_INTEGER);
   const found = every(scene, projects)

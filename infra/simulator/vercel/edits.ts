@@ -31,6 +31,12 @@ export const vercelEdits = {
     found.updatedAt = scene.moment();
     return { id: found.id };
   }),
+  'vercel.deleteProject': edit(z.strictObject({ project }), (input, scene) => {
+    const { vercel } = scene.world;
+    const [deleted] = vercel.projects.splice(vercel.projects.indexOf(vercelProject(scene, input.project)), 1);
+    vercel.emptyTeams = [...(vercel.emptyTeams ?? []), deleted?.accountId ?? ''];
+    return {};
+  }),
   'vercel.delete': edit(z.strictObject(which), (input, scene) => {
     const owner = vercelProject(scene, input.project);
     const found = variableIn(owner, input);

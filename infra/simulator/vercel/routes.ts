@@ -38,6 +38,7 @@
  * - V23 Overlapping variable writes return 400 `envs_ongoing_update` (setting `updateMs`). From public clients. Not verified.
  * - V24 Variable lists take `gitBranch`, `customEnvironmentId` and, as in Vercel's CLI, `target`. A branch's list includes variables for all
  * branches. Parameters verified; behavior not.
+ * - V25 A deleted project returns 404, as does a project of another team than the request's (vercel/vercel#16262). Reported by users, not verified.
  */
 
 import type { SimContext } from '../state/world.ts';
@@ -71,7 +72,9 @@ function inProject(then: (request: SimRequest, scene: SimContext, project: Verce
   return (request: SimRequest, scene: SimContext): SimResponse => {
     const team = request.query.get('teamId');
     const project = findProject(scene, request.params['project'] ?? '', team);
-    if (team !== null && !scene.world.vercel.projects.some((each) => each.accountId === team)) return vercelError(403, 'forbidden', 'Not authorized');
+    const { projects, emptyTeams = [] } = scene.world.vercel;
+    if (team !== null && !emptyTeams.includes(team) && !projects.some((each) => each.accountId === team))
+      return vercelError(403, 'forbidden', 'Not authorized');
     if (project === undefined || (team !== null && project.accountId !== team)) return vercelError(404, 'not_found', 'Project not found.');
     return then(request, scene, project);
   };

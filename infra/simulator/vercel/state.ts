@@ -1,5 +1,7 @@
 /** Simulated Vercel state. Times are in epoch ms. */
 export interface VercelState {
+  /** Teams whose project was deleted. */
+  emptyTeams?: readonly string[];
   readonly projects: VercelProject[];
   readonly settings: VercelSettings;
 }

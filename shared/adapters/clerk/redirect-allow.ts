@@ -2,9 +2,10 @@ import { z } from 'zod';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
-import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
+import type { Applied, LiveResource, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
+import { goneOrHidden, orAbsent } from '../http/absent.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
 import { sha256 } from '../params/digest.ts';
 import { keyText, oneValue } from '../params/param.ts';
@@ -33,11 +34,7 @@ export const redirectAllow: Op<Live> = {
   read,
   diff,
   apply,
-  lookup: async (resource, call) => {
-    const found =
-      resource.id === undefined ? (await listRedirectUrls(call)).find((one) => keyOf(one.url) === resource.key) : await findRedirectUrl(call, resource.id);
-    return found === undefined ? undefined : { ...resourceOf(found), key: resource.key };
-  },
+  lookup,
   destroy: (resource, call) => deleteRedirectUrl(call, resource.id),
   listParams: [],
   list: async (_params, call) => (await listRedirectUrls(call)).map(resourceOf),
@@ -79,6 +76,14 @@ async function create(url: string, call: OpCall): Promise<RedirectUrl> {
     if (!(await listRedirectUrls(call)).some((one) => one.url === url)) throw thrown;
     throw new LockkeeperError({ ...thrown.problem, code: 'PROVIDER_CONFLICT', details: { ...thrown.problem.details, exists: true } }, { cause: thrown });
   }
+}
+
+/** The key selects the instance. In another instance, a missing URL proves nothing, and one with the same text is not ours. */
+async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
+  const found = id === undefined ? (await orAbsent(listRedirectUrls(call)))?.find((one) => keyOf(one.url) === key) : await findRedirectUrl(call, id);
+  const current = found && id !== undefined ? undefined : await orAbsent(identity(call));
+  if (current && current['instance'] !== call.identity['instance']) throw goneOrHidden(`Clerk instance ${call.identity['instance']}`);
+  return found && { ...resourceOf(found), key };
 }
 
 function resourceOf(found: RedirectUrl): LiveResource {

@@ -1,7 +1,7 @@
 import { LockkeeperError } from '../../errors/error.ts';
 
-/** Resolves to undefined if the request fails with 404 or one of the `gone` statuses. */
-export async function orGone<T>(response: Promise<T>, gone: readonly number[]): Promise<T | undefined> {
+/** Resolves to undefined if the request fails with 404, 410 or one of the `gone` statuses. */
+export async function orGone<T>(response: Promise<T>, gone: readonly number[] = []): Promise<T | undefined> {
   try {
     return await response;
   } catch (thrown) {
@@ -11,7 +11,7 @@ export async function orGone<T>(response: Promise<T>, gone: readonly number[]): 
 }
 
 const isGone = (thrown: unknown, gone: readonly number[]): boolean =>
-  thrown instanceof LockkeeperError && (thrown.code === 'PROVIDER_NOT_FOUND' || gone.includes(statusOf(thrown)));
+  thrown instanceof LockkeeperError && (thrown.code === 'PROVIDER_NOT_FOUND' || [410, ...gone].includes(statusOf(thrown)));
 
 /** Converts a conflict or one of the `exists` statuses to PROVIDER_CONFLICT with `details.exists`, meaning that this request did not create the object. */
 export async function orExists<T>(create: Promise<T>, exists: readonly number[]): Promise<T> {

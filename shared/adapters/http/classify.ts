@@ -15,7 +15,13 @@ export const isBusy = (status: number, body: string): boolean =>
 /** Maps an HTTP status to an error code. Providers report duplicates as 400, 409, 422 or (Vercel) 403, so the unredacted `body` is searched too. */
 export function classify(status: number, body: string): HttpFailure {
   const exists = status === 403 ? /\bENV_ALREADY_EXISTS\b/i.test(body) : [400, 409, 422].includes(status) && mentionsExisting(body);
-  return { code: exists ? 'PROVIDER_CONFLICT' : codeOf(status), exists };
+  return { code: exists ? 'PROVIDER_CONFLICT' : (misleadingStatus(status, body) ?? codeOf(status)), exists };
+}
+
+/** Supabase and Cloudflare report a deleted project or zone as 400. Neon reports a key for another project as 404. */
+function misleadingStatus(status: number, body: string): Code | undefined {
+  if (status === 400 && /"(Resource has been removed|Invalid zone identifier)"/i.test(body)) return 'PROVIDER_NOT_FOUND';
+  return status === 404 && /outside the project this key is scoped to/i.test(body) ? 'PROVIDER_AUTH' : undefined;
 }
 
 function codeOf(status: number): Code {

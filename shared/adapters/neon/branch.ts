@@ -7,6 +7,7 @@ import type { Applied, LiveResource, Reading, ResourceChange } from '../../model
 import { fieldHashes, type Side, sideOf, type Value } from '../../model/op/value.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { value } from '../../plan/value-forms.ts';
+import { orAbsent } from '../http/absent.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
 import { stateDigest } from '../params/digest.ts';
 import { invalid, keyText, known, oneValue } from '../params/param.ts';
@@ -70,7 +71,8 @@ export const branch: Op<LiveBranch> = {
   diff,
   apply,
   lookup: async (resource, call) => {
-    const found = resource.id === undefined ? await findBranchByName(call, resource.key.slice(keyPrefix.length)) : await findBranch(call, resource.id);
+    const found =
+      resource.id === undefined ? await orAbsent(findBranchByName(call, resource.key.slice(keyPrefix.length))) : await findBranch(call, resource.id);
     return found === undefined ? undefined : { ...resourceOf(found), key: resource.key };
   },
   destroy,

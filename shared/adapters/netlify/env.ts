@@ -15,7 +15,7 @@ import { matchesBranch, parseKey, type Slot } from './slot.ts';
 import {
   createVariables,
   deleteValue,
-  listVariables,
+  readUnlessDeleted,
   readVariables,
   resourceIn,
   type SiteVariables,
@@ -55,7 +55,7 @@ export const netlifyEnv: Op<Live> = {
   destroy,
   capture,
   captureWritten,
-  restore: async ({ key }, { secret }, call) => void (await setValue(call, await readSite(call), { ...parseKey(key), text: secret })),
+  restore,
   awaitExternal,
   redeploy: { group: redeployGroup, run: redeploy, status: redeployStatus, outputs: deployOutputs },
   list,
@@ -116,12 +116,6 @@ function requireWritten(variables: Live, slot: Slot): LiveResource {
   return resource;
 }
 
-/** Only a missing site means that its values are gone. A 404 from the list means a wrong team. */
-async function readUnlessDeleted(call: OpCall): Promise<SiteVariables | undefined> {
-  const site = await orAbsent(readSite(call));
-  return site && { site, variables: await listVariables(call, site) };
-}
-
 async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
   const found = resourceIn((await readUnlessDeleted(call))?.variables ?? [], parseKey(key));
   return id === undefined || id === found?.id ? found : undefined;
@@ -130,6 +124,11 @@ async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResour
 async function destroy({ key }: LiveResource, call: OpCall): Promise<void> {
   const current = await readUnlessDeleted(call);
   if (current) await deleteValue(call, current, parseKey(key));
+}
+
+async function restore({ key }: LiveResource, { secret }: Previous, call: OpCall): Promise<void> {
+  const site = await orAbsent(readSite(call));
+  if (site) await setValue(call, site, { ...parseKey(key), text: secret });
 }
 
 function capture(key: string, { live }: Reading<Live>): Previous | undefined {

@@ -7,10 +7,11 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
+import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import { readSite } from './site.ts';
 import { parseKey } from './slot.ts';
-import { readVariables, resourceIn } from './variables.ts';
+import { readUnlessDeleted, resourceIn } from './variables.ts';
 
 const deploy = z.object({
   id: z.string().min(1),
@@ -55,15 +56,16 @@ async function readDeploys(call: OpCall, group: string): Promise<Deploys> {
 
 /** Epoch ms; undefined if every value is gone. */
 async function lastWrite(written: readonly Remembered[], call: OpCall): Promise<number | undefined> {
-  const variables = written.some(({ changedAt }) => changedAt === undefined) ? (await readVariables(call)).variables : [];
+  const variables = written.some(({ changedAt }) => changedAt === undefined) ? ((await readUnlessDeleted(call))?.variables ?? []) : [];
   const times = written.flatMap(({ key, changedAt }) => changedAt ?? resourceIn(variables, parseKey(key))?.changedAt ?? []);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
 export async function redeployStatus(written: readonly Remembered[], group: string, call: OpCall): Promise<RedeployStatus> {
   const since = await lastWrite(written, call);
-  if (since === undefined) return 'deployed';
-  const { all, current, hasCommit } = await readDeploys(call, group);
+  const deploys = since === undefined ? undefined : await orAbsent(readDeploys(call, group));
+  if (since === undefined || !deploys) return 'deployed';
+  const { all, current, hasCommit } = deploys;
   if (current?.state === 'ready' && current.created_at > since) return 'deployed';
   if (!hasCommit) return all.length === 0 ? 'undeployed' : 'pending';
   if (!current || isFailed(current)) return 'unbuilt';
@@ -73,7 +75,7 @@ export async function redeployStatus(written: readonly Remembered[], group: stri
 /** @throws LockkeeperError EXTERNAL_FAILED if the outdated deploy cannot be rebuilt. */
 export async function redeploy(written: readonly Remembered[], group: string, call: OpCall): Promise<boolean> {
   const since = await lastWrite(written, call);
-  const { all, current, hasCommit } = await readDeploys(call, group);
+  const { all = [], current, hasCommit } = (await orAbsent(readDeploys(call, group))) ?? {};
   if (since === undefined || !hasCommit || !current || isFailed(current)) return false;
   if (current.created_at > since) return current.title === rebuildTitle;
   if (all.some((one) => one.created_at > since && one.title === rebuildTitle)) throw notRebuilt(current, 'Netlify skipped its rebuild');

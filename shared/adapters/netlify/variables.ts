@@ -25,12 +25,18 @@ export interface SiteVariables {
 export type SlotWrite = Slot & { readonly text: string };
 
 /** The list is not paginated. It is read unfiltered, because the context filter rejects branches. */
-export const listVariables = (call: OpCall, { account, id }: Site): Promise<Variable[]> =>
+const listVariables = (call: OpCall, { account, id }: Site): Promise<Variable[]> =>
   call.http.send({ method: 'GET', path: path`/accounts/${account}/env`, query: { site_id: id }, answer: z.array(variable) });
 
 export async function readVariables(call: OpCall): Promise<SiteVariables> {
   const site = await readSite(call);
   return { site, variables: await listVariables(call, site) };
+}
+
+/** Only a missing site means that its values are gone. A 404 from the list means a wrong team. */
+export async function readUnlessDeleted(call: OpCall): Promise<SiteVariables | undefined> {
+  const site = await orAbsent(readSite(call));
+  return site && { site, variables: await listVariables(call, site) };
 }
 
 /** A secret's values come back masked, except in the `dev` context. */

@@ -5,7 +5,6 @@ import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Outputs, Reading, Remembered, ResourceChange } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
-import { orAbsent } from '../http/absent.ts';
 import { stillProvisioning } from '../http/provisioning.ts';
 import { refusedIfExists } from '../http/refused-create.ts';
 import { createdFields } from '../params/created-fields.ts';
@@ -13,7 +12,7 @@ import { sha256 } from '../params/digest.ts';
 import { invalid, keyText, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
-import { type Branch, createBranch, deleteBranch, findBranch, listBranches } from './requests.ts';
+import { type Branch, createBranch, deleteBranch, findBranch, listBranches, listRemainingBranches } from './requests.ts';
 
 interface Live {
   /** Created by an earlier attempt of this line, and not recorded yet. */
@@ -86,8 +85,8 @@ async function apply(params: ResolvedParams, { live, resources, outputs }: Readi
 
 async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
   const named = await findBranch(call, key.slice(keyPrefix.length));
-  if (id === undefined || named?.id === id) return named && { ...resourceOf(named), key };
-  const renamed = (await orAbsent(listBranches(call)))?.find((one) => one.id === id);
+  if (named && (id === undefined || named.id === id)) return { ...resourceOf(named), key };
+  const renamed = (await listRemainingBranches(call)).find((one) => one.id === id);
   return renamed && { ...resourceOf(renamed), key, moved: true };
 }
 

@@ -13,7 +13,7 @@ import { stateDigest } from '../params/digest.ts';
 import { invalid, keyText, known, oneValue } from '../params/param.ts';
 import { scopedName } from '../params/scoped-name.ts';
 import { planetscale, slug, slugRule } from './provider.ts';
-import { type Branch, createPassword, deletePassword, findBranch, listPasswords, type Password } from './requests.ts';
+import { type Branch, createPassword, deletePassword, findBranch, listPasswords, listRemainingPasswords, type Password } from './requests.ts';
 
 interface Live {
   readonly branch?: Branch;
@@ -120,13 +120,16 @@ function queryOf(params: ResolvedParams): string {
 
 async function lookup({ key, id }: Remembered, call: OpCall): Promise<LiveResource | undefined> {
   const address = parseKey(key);
-  const found = id === undefined ? await findByName(call, address) : (await listPasswords(call, address.branch)).find((one) => one.id === id);
+  const found =
+    id === undefined
+      ? await findByName(call, address, listRemainingPasswords)
+      : (await listRemainingPasswords(call, address.branch)).find((one) => one.id === id);
   return found && { ...resourceOf(address.branch, found), key };
 }
 
 /** @throws LockkeeperError PROVIDER_CONFLICT if several passwords share the name. */
-async function findByName(call: OpCall, { branch, name }: Address): Promise<Password | undefined> {
-  const found = (await listPasswords(call, branch)).filter((one) => one.name === name);
+async function findByName(call: OpCall, { branch, name }: Address, list: typeof listPasswords = listPasswords): Promise<Password | undefined> {
+  const found = (await list(call, branch)).filter((one) => one.name === name);
   if (found.length <= 1) return found[0];
   throw new LockkeeperError({
     code: 'PROVIDER_CONFLICT',

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { OpCall } from '../../model/op/call.ts';
-import { orAbsent } from '../http/absent.ts';
+import { goneOrHidden, orAbsent } from '../http/absent.ts';
 import { fetchAllPages } from '../http/pages.ts';
 import { path } from '../http/path.ts';
 import { timestamp } from '../http/provisioning.ts';
@@ -34,6 +34,20 @@ const passwordsPath = (call: OpCall, branchName: string): string => `${branchPat
 
 export const listBranches = (call: OpCall): Promise<Branch[]> => listAll(call, 'branches', branchesPath(call), branch);
 
+/**
+ * The branches of a database that may have been deleted. A token without access gets the same 404, so the database counts as deleted only if
+ * the organization's list lacks it.
+ * @throws LockkeeperError PROVIDER_AUTH otherwise.
+ */
+export async function listRemainingBranches(call: OpCall): Promise<Branch[]> {
+  const branches = await orAbsent(listBranches(call));
+  if (branches) return branches;
+  const { organization = '', database = '' } = call.identity;
+  const databases = await orAbsent(listAll(call, 'databases', path`/organizations/${organization}/databases`, z.object({ id: z.string(), name: z.string() })));
+  if (databases?.every(({ name }) => name !== database)) return [];
+  throw goneOrHidden(`PlanetScale database ${organization}/${database}`);
+}
+
 export const findBranch = (call: OpCall, name: string): Promise<Branch | undefined> =>
   orAbsent(call.http.send({ method: 'GET', path: branchPath(call, name), answer: branch }));
 
@@ -45,6 +59,13 @@ export const deleteBranch = (call: OpCall, name: string): Promise<void> => remov
 /** Empty if the branch does not exist. */
 export const listPasswords = async (call: OpCall, branchName: string): Promise<Password[]> =>
   (await orAbsent(listAll(call, 'passwords', passwordsPath(call, branchName), password))) ?? [];
+
+/** Like {@link listPasswords}. @throws LockkeeperError PROVIDER_AUTH if the passwords may only be hidden from the token. */
+export async function listRemainingPasswords(call: OpCall, branchName: string): Promise<Password[]> {
+  const passwords = await orAbsent(listAll(call, 'passwords', passwordsPath(call, branchName), password));
+  if (!passwords && (await listRemainingBranches(call)).some(({ name }) => name === branchName)) throw goneOrHidden(`PlanetScale branch ${branchName}`);
+  return passwords ?? [];
+}
 
 export const createPassword = (call: OpCall, branchName: string, body: { name: string; role: string }): Promise<z.infer<typeof newPassword>> =>
   call.http.send({ method: 'POST', path: passwordsPath(call, branchName), body, answer: newPassword });

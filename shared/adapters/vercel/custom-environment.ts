@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { orAbsent } from '../http/absent.ts';
 import { path } from '../http/path.ts';
 import { invalid } from '../params/param.ts';
 import { projectOf, teamQuery, type VercelCall } from './provider.ts';
@@ -22,6 +23,10 @@ async function customEnvironments(call: VercelCall): Promise<Listing['environmen
 export async function findCustomEnvironment(call: VercelCall, target: string): Promise<string | undefined> {
   return isTarget(target) ? undefined : (await customEnvironments(call)).find(({ slug }) => slug === target)?.id;
 }
+
+/** False once the custom environment that `target` names, or its project, was deleted. Sends no request for a built-in target. */
+export const hasTarget = async (call: VercelCall, target: string): Promise<boolean> =>
+  isTarget(target) || (await orAbsent(findCustomEnvironment(call, target))) !== undefined;
 
 /** Like {@link findCustomEnvironment}. @throws LockkeeperError PARAM_INVALID for an unknown name. */
 export async function requireCustomEnvironment(call: VercelCall, target: string): Promise<string | undefined> {

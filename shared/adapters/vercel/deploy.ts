@@ -4,10 +4,12 @@ import type { OpCall } from '../../model/op/call.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { Applied, LiveResource, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { fieldHashes, type ResolvedParams, sideOf, type Value } from '../../model/op/value.ts';
+import { orAbsent } from '../http/absent.ts';
 import { stateDigest } from '../params/digest.ts';
 import { keyText } from '../params/param.ts';
 import { startBuild } from './build.ts';
 import { commitBuilds } from './commit-builds.ts';
+import { hasTarget } from './custom-environment.ts';
 import {
   type Deployment,
   deploymentFailed,
@@ -54,11 +56,14 @@ export const deploy: Op<Live> = {
   apply: (params, reading, changes, call) => apply(targetIn(params, call.context), reading, changes, call),
   lookup: async (resource, call) => {
     const [target, sha] = partsOf(resource.key);
-    const found = resource.id === undefined ? (await deploymentsOf(call, sha, target)).find((one) => !isFailed(one)) : await findDeployment(call, resource.id);
+    const found = resource.id === undefined ? await findBuild(call, sha, target) : await findDeployment(call, resource.id);
     return found === undefined || isFailed(found) ? undefined : { ...resourceOf(found, target, sha), key: resource.key };
   },
   destroy: async () => {},
 };
+
+const findBuild = async (call: OpCall, sha: string, target: string): Promise<Deployment | undefined> =>
+  (await hasTarget(call, target)) ? (await orAbsent(deploymentsOf(call, sha, target)))?.find((one) => !isFailed(one)) : undefined;
 
 const targetIn = (params: ResolvedParams, context: ReleaseContext): string =>
   params['custom_environment'] === undefined ? defaultTarget(context) : keyText(params, 'custom_environment');

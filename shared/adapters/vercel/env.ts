@@ -6,6 +6,7 @@ import type { Op } from '../../model/op/op.ts';
 import type { LiveResource, Outputs, Previous, Reading, Remembered } from '../../model/op/resource.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { value } from '../../plan/value-forms.ts';
+import { orAbsent } from '../http/absent.ts';
 import { variableMap } from '../params/named-variable.ts';
 import { invalid, keyText, manyValues } from '../params/param.ts';
 import { requireCustomEnvironment } from './custom-environment.ts';
@@ -73,7 +74,7 @@ export const env: Op<LiveVariables> = {
   read,
   diff: (params, reading) => diffVariables(placesOf(params), manyValues(params, 'values'), sensitiveNames(params), reading.live),
   apply: (params, reading, changes, call) => applyVariables(manyValues(params, 'values'), sensitiveNames(params), reading, changes, call),
-  lookup,
+  lookup: (resource, call) => orAbsent(lookup(resource, call)),
   destroy: (resource, call) => deleteVariable(call, resource.id),
   capture,
   captureWritten,
@@ -177,7 +178,7 @@ function captureWritten(key: string, params: ResolvedParams): Previous | undefin
 
 async function restore(resource: LiveResource, { secret, form }: Previous, call: VercelCall): Promise<void> {
   const record = await findVariable(call, resource.id);
-  if (record) await updateVariable(call, record, secret, form?.['type'] === 'plain' ? 'plain' : 'encrypted');
+  if (record) await orAbsent(updateVariable(call, record, secret, form?.['type'] === 'plain' ? 'plain' : 'encrypted'));
 }
 
 /** Lists the target's variables that apply to the line's branch, excluding system variables. */

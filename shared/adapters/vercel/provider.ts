@@ -12,9 +12,13 @@ export const provider = z.strictObject({
 export type VercelCall = Pick<OpCall, 'http' | 'provider' | 'identity'>;
 export const projectOf = (call: VercelCall): string => call.identity['project'] ?? '';
 
-/** Vercel uses different query parameters for a team id and a slug. */
-export function teamQuery(call: Pick<OpCall, 'provider'>): Record<string, string> {
-  const team = call.provider['team'];
+/**
+ * Vercel uses different query parameters for a team id and a slug. Without `team`, this names the project's owner: a token with another
+ * default team would get a 404, as if the project were deleted.
+ */
+export function teamQuery(call: Pick<OpCall, 'provider'> & Partial<Pick<OpCall, 'identity'>>): Record<string, string> {
+  const owner = call.identity?.['team'];
+  const team = call.provider['team'] ?? (owner?.startsWith('team_') ? owner : undefined);
   if (team === undefined) return {};
   return String(team).startsWith('team_') ? { teamId: String(team) } : { slug: String(team) };
 }

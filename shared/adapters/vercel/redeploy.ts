@@ -7,17 +7,19 @@ import { LockkeeperError } from '../../errors/error.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import type { RedeployStatus } from '../../model/op/kinds.ts';
 import type { Outputs, Remembered } from '../../model/op/resource.ts';
+import { orAbsent } from '../http/absent.ts';
 import { startBuild } from './build.ts';
-import { commitBuilds } from './commit-builds.ts';
+import { type CommitBuilds, commitBuilds } from './commit-builds.ts';
+import { hasTarget } from './custom-environment.ts';
 import { type Deployment, deploymentFailed, deploymentsOfBranch, isFailed, isReady, outputsOf, startedByLockkeeper, withBranchUrl } from './deployment.ts';
 import { isAt, parseVariableKey } from './variable.ts';
 import { findVariable, listVariables } from './variable-requests.ts';
 
 /** Checks whether a deployment includes the written values. Read-only. */
 export async function redeployStatus(written: readonly Remembered[], target: string, call: OpCall): Promise<RedeployStatus> {
-  const since = await lastWrite(written, call);
-  if (since === undefined) return 'deployed';
-  const { own, builds, current } = await commitBuilds(call, target);
+  const due = await orAbsent(readDue(written, target, call));
+  if (!due) return 'deployed';
+  const { since, own, builds, current } = due;
   // If the rebuild was canceled while the older build still runs, Vercel may yet skip the whole commit.
   if (current && !isFailed(current) && current.createdAt <= since) return !isReady(current) && startedSince(builds, since, call) ? 'pending' : 'outdated';
   if (current && isReady(current)) return 'deployed';
@@ -35,9 +37,9 @@ export async function redeployStatus(written: readonly Remembered[], target: str
  * @throws LockkeeperError EXTERNAL_FAILED when Vercel canceled that rebuild.
  */
 export async function redeploy(written: readonly Remembered[], target: string, call: OpCall): Promise<boolean> {
-  const since = await lastWrite(written, call);
-  const { builds, current } = await commitBuilds(call, target);
-  if (since === undefined || current === undefined || isFailed(current)) return false;
+  const due = await orAbsent(readDue(written, target, call));
+  if (!due?.current || isFailed(due.current)) return false;
+  const { since, builds, current } = due;
   if (current.createdAt > since) return startedByLockkeeper(current, call);
   const canceled = startedSince(builds, since, call);
   if (canceled && isReady(current)) throw rebuildCanceled(canceled, current);
@@ -54,6 +56,12 @@ export const rebuildCanceled = (rebuild: Deployment, outdated: Deployment): Lock
     message: `Vercel canceled the rebuild ${rebuild.id}, so deployment ${outdated.id} still has the old variables. Redeploy it at Vercel without the Ignored Build Step, then run \`lockkeeper retry\`.`,
     details: { adapter: 'vercel', deployment: rebuild.id },
   });
+
+/** Undefined if the variables or their environment are gone. @throws LockkeeperError PROVIDER_NOT_FOUND if the project is. */
+async function readDue(written: readonly Remembered[], target: string, call: OpCall): Promise<(CommitBuilds & { readonly since: number }) | undefined> {
+  const since = await lastWrite(written, call);
+  return since === undefined || !(await hasTarget(call, target)) ? undefined : { since, ...(await commitBuilds(call, target)) };
+}
 
 /** Epoch ms; undefined if every variable is gone. */
 async function lastWrite(written: readonly Remembered[], call: OpCall): Promise<number | undefined> {

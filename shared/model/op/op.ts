@@ -94,17 +94,17 @@ export interface Op<L = unknown> {
    * with `details.exists = true`.
    */
   apply(params: ResolvedParams, reading: Reading<L>, changes: readonly ResourceChange[], call: OpCall): Promise<Applied>;
-  /** Reads one recorded resource by id, or by key for an intent. */
+  /** Reads one recorded resource by id, or by key for an intent. Undefined if it or its parent was deleted; throws if it may only be hidden. */
   lookup(resource: Remembered, call: OpCall): Promise<LiveResource | undefined>;
   /** Whether the line asked to leave the resource in place, so that a removal only drops it from the ledger. */
   retains?(resource: LiveResource): boolean;
-  /** Deletes a resource. Must succeed if it is already gone. */
+  /** Deletes a resource. Must succeed if it or its parent is already gone. */
   destroy(resource: LiveResource, call: OpCall): Promise<void>;
   /** Extracts a resource's current value from `reading`; undefined if the provider hides it. Omit if the op never overwrites. Pure. */
   capture?(key: string, reading: Reading<L>, params: ResolvedParams): Previous | undefined;
   /** What `apply` writes to a resource, in the form of `capture`. Makes a `writeOnly` resource restorable. Pure. */
   captureWritten?(key: string, params: ResolvedParams): Previous | undefined;
-  /** Writes back a value that `capture` returned for the same resource. Must be safe to repeat. */
+  /** Writes back a value that `capture` returned for the same resource. Must be safe to repeat, and succeed if the parent is gone. */
   restore?(resource: LiveResource, previous: Previous, call: OpCall): Promise<void>;
   /** Returns external outputs, or undefined if they are not ready. Throws EXTERNAL_FAILED if they will never arrive. */
   awaitExternal?(params: ResolvedParams, call: OpCall): Promise<Outputs | undefined>;

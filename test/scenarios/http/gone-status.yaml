@@ -5,7 +5,7 @@ policy:
   environments:
     preview: { http_hosts: [api.hooks.example, api.login.example] }
     production: { http_hosts: [api.hooks.example, api.login.example] }
-settings: { rest: { goneStatus: 410 } }
+settings: { rest: { goneStatus: 400 } }
 plan:
   version: 1
   providers:
@@ -20,7 +20,7 @@ plan:
       read: { path: "/notes/${ctx.scope}" }
       create: { method: PUT, path: "/notes/${ctx.scope}" }
       fields: { text: hello }
-      gone_status: [410]
+      gone_status: [400]
 steps:
   - open: feat
     expect: { status: complete, ledger: { note: [lockkeeper /notes/pr-1] } }

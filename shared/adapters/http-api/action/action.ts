@@ -136,7 +136,7 @@ function undo(given: ResolvedParams, outputs: Outputs = {}): StoredRequest | und
 
 /** Treats 404 and 410 as already undone. */
 async function sendUndo(request: StoredRequest, call: OpCall, key: string): Promise<void> {
-  await orGone(deliver(request, request.body === undefined ? undefined : JSON.parse(request.body), call, key), [410]);
+  await orGone(deliver(request, request.body === undefined ? undefined : JSON.parse(request.body), call, key));
 }
 
 function keyHeaderOf(request: ResolvedParams): Pick<StoredRequest, 'keyHeader'> {

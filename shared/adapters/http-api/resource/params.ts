@@ -105,7 +105,7 @@ export const params = z
       .optional()
       .meta({ description: 'Outputs for other lines, each a field or `{ path, sensitive, once }`. `id` is built in.' }),
     exists_status: statuses.optional().meta({ description: 'Extra status codes that mean the object already exists.' }),
-    gone_status: statuses.optional().meta({ description: 'Status codes besides 404 that mean the object does not exist.' }),
+    gone_status: statuses.optional().meta({ description: 'Status codes besides 404 and 410 that mean the object does not exist.' }),
     ready: ready.optional().meta({ description: 'Polls a new object until it is ready, for up to ten minutes.' }),
   })
   .superRefine((line, context) => {
