@@ -16,6 +16,8 @@ export const runRequest = commandRecord
     again: true,
     restore: true,
     path: true,
+    to: true,
+    as: true,
     environment: true,
     branch: true,
     commit: true,
@@ -33,6 +35,9 @@ export const runRequest = commandRecord
     error: 'is required for the freeze intent and not allowed otherwise',
   })
   .refine(({ intent, restore }) => restore === undefined || intent === 'undo', { path: ['restore'], error: 'requires the undo intent' })
+  .refine(({ intent, to }) => (intent === 'move') === (to !== undefined), { path: ['to'], error: 'is required for the move intent and not allowed otherwise' })
+  .refine(({ to, as, only }) => as === undefined || (to !== undefined && only !== undefined), { path: ['as'], error: 'requires a move of one line' })
+  .refine(({ intent, confirmed }) => confirmed || (intent !== 'forget' && intent !== 'move'), { path: ['confirmed'], error: 'is required for this intent' })
   // A plan needs no mapped caller, so it must not carry an override.
   .refine(({ intent, said }) => said === undefined || intent === 'apply', { path: ['said'], error: 'requires the apply intent' });
 export type RunRequest = z.infer<typeof runRequest>;

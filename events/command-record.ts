@@ -19,19 +19,22 @@ const problem = z.strictObject({
  * the controller adds the result (P6). The controller looks up the repository id, policy, commit and user itself.
  */
 export const commandRecord = z.strictObject({
-  /** Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. */
-  format: z.literal([1, 2]),
+  /** Format 2 marks a line command or intent that a format 1 reader would mistake for an apply. Format 3 is for `forget` and `move`. */
+  format: z.literal([1, 2, 3]),
   kind: z.literal('command'),
   id: z.string().regex(/^command:[0-9A-Za-z]{20,64}$/),
-  intent: z.enum(['plan', 'apply', 'destroy', 'prune', 'recover', 'retry', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift']),
+  intent: z.enum(['plan', 'apply', 'destroy', 'prune', 'recover', 'retry', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift', 'forget', 'move']),
   /** The run that `retry` runs again, `cancel` stops, or `undo` undoes. */
   again: name.optional(),
   /** With `undo`: also restore the values that run updated. */
   restore: z.literal(true).optional(),
   /** Taken from the git remote. The CLI does not know the numeric id, so `id` is `owner/name` in lower case. */
   repository: z.strictObject({ id: name, owner: name, name }),
-  /** Path of the plan file, relative to the repository root. */
+  /** Path of the plan file, relative to the repository root. A command that needs no plan file may give a plan's name. */
   path: name,
+  /** For `move`: the path or name of the receiving plan, and the line's id there if it differs. */
+  to: name.optional(),
+  as: name.optional(),
   environment: name,
   branch: name,
   commit: commitSha,
@@ -39,7 +42,7 @@ export const commandRecord = z.strictObject({
   reconcile: z.boolean(),
   /** Lines whose resources are deleted and created again. */
   recreate: z.array(name).min(1).optional(),
-  /** Restricts a prune or scan to one line. */
+  /** Restricts a prune, forget, move or scan to one line. */
   only: name.optional(),
   /** Performs the prune or recovery instead of previewing it. */
   confirmed: z.literal(true).optional(),

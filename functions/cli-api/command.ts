@@ -22,7 +22,7 @@ export async function recordCommand(ports: CliApiPorts, { requestId, owner, name
   const now = ports.clock.now();
   const receivedAt = new Date(now).toISOString();
   const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
-  const format = request.said || newerIntents.has(request.intent) ? 2 : 1;
+  const format = request.intent === 'forget' || request.intent === 'move' ? 3 : request.said || newerIntents.has(request.intent) ? 2 : 1;
   const command = { format, kind: 'command', id, repository, ...request, person: { principal } };
   const put = { ...command, receivedAt, status: 'recorded', since: receivedAt, ttl: Math.floor(now / 1000) + runLifetime };
   const written = await write(ports, commandKey(id), { put }, absent);

@@ -59,7 +59,7 @@ export function buildProgram(version: string, onParsed?: (invocation: Invocation
     .version(version, '--version', 'print the version')
     .helpOption('-h, --help', 'print this help')
     .helpCommand(false)
-    .option('--plan <file>', 'plan file', 'release.plan.yaml')
+    .option('--plan <file>', 'plan file, or a plan’s name where no file is needed', 'release.plan.yaml')
     .option('--env <name>', 'environment (default: LOCKKEEPER_CTX_ENV, or preview)')
     .option('--pr <number>', 'pull request number', pullRequest)
     .option('--branch <name>', 'branch name')
@@ -98,7 +98,8 @@ function buildInvocation(name: string, spec: CommandSpec, command: Command): Inv
   if (flags.full && positional.digest === undefined)
     throw new LockkeeperError({ code: 'USAGE', message: '--full needs the digest of a plan.', hint: 'Find it with `lockkeeper runs`.' });
   if (positional.env !== undefined && flags.env !== undefined && flags.env !== positional.env) throw conflictingEnvironments(name, flags.env, positional.env);
-  return { json: false, sim: false, local: false, reconcile: false, ...flags, ...(pr ? { pr } : {}), command: name, ...positional };
+  const given = flags.plan === 'release.plan.yaml' && command.getOptionValueSourceWithGlobals('plan') === 'cli' ? { planGiven: true as const } : {};
+  return { json: false, sim: false, local: false, reconcile: false, ...flags, ...given, ...(pr ? { pr } : {}), command: name, ...positional };
 }
 
 function conflictingEnvironments(name: string, flag: string, named: string): LockkeeperError {

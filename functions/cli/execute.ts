@@ -33,6 +33,7 @@ function selectBackend(command: string, target: Target, context: Context): Backe
   return {
     read: async (use) => (await load()).read(use),
     readScope: async (selector, use) => (await load()).readScope(selector, use),
+    plansInScope: async (selector) => (await load()).plansInScope(selector),
     write: async (purpose, use) => (await load()).write(purpose, use),
     run: async (request) => (await load()).run(request),
     scan: async (request) => (await load()).scan(request),

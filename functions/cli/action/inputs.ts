@@ -2,9 +2,10 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { defaultPlanPath } from '../../../shared/plan/plan-path.ts';
 import { ciFacts } from '../checkout/ci-variables.ts';
+import { planReference } from '../checkout/plan-name.ts';
 import { repositoryRoot, resolveProjectFolder } from '../checkout/project-folder.ts';
-import { pathInRepository } from '../checkout/pushed.ts';
 import { parseCommandLine } from '../command-line.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
@@ -50,14 +51,16 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) throw inputError('working-directory', `${folder} is not a folder`);
   const { command, stack, environment: env, plan, pr, branch, sha } = inputs;
   // With `=`, no value can be read as another flag.
-  const flags = Object.entries({ stack, env, plan, pr, branch, sha }).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
+  const flags = Object.entries({ stack, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha }).flatMap(([name, value]) =>
+    value === undefined ? [] : `--${name}=${value}`,
+  );
   const { invocation } = parseCommandLine([command, ...flags], version) as { invocation: Invocation };
   // An expression that came out empty looks like an omitted input, and would select the workflow's own branch.
   if (command === 'destroy' && !(invocation.pr ?? branch ?? ciFacts(environment).pullRequest))
     throw inputError('pr', 'destroy needs `pr` or `branch`, because this event has no pull request');
   const project = resolveProjectFolder(folder, invocation);
   const root = repositoryRoot(folder);
-  const path = pathInRepository(root, project.cwd, project.invocation.plan);
+  const path = planReference(root, project.cwd, project.invocation.plan);
   return { inputs, root, invocation: { ...invocation, plan: path, wait: inputs.wait, waitTimeout: inputs['wait-timeout'] } };
 }
 

@@ -22,12 +22,26 @@ export interface Backend {
   read<T>(use: (state: State) => Promise<T>): Promise<T>;
   /** Like `read`, and resolves the selected scope. */
   readScope<T>(selector: Selector, use: (state: State, scope: LocatedScope) => Promise<T>): Promise<T>;
+  /**
+   * The plans that a command without `--plan` covers, if the project has no default plan: those with resources in the scope. Empty if the
+   * selector names the plan, as it always does on an installation.
+   */
+  plansInScope(selector: Selector): Promise<readonly PlanChoice[]>;
   /** Opens the state to act on existing runs as the current user. `decide` also works while GitHub is unavailable. */
   write<T>(purpose: 'operate' | 'decide', use: (writer: Writer) => Promise<T>): Promise<T>;
   /** Starts a run and waits until it pauses or finishes. */
   run(request: StartRequest): Promise<RunOutcome>;
   /** Starts a drift scan and waits until it finishes. */
   scan(request: ScanRequest): Promise<ScanOutcome>;
+}
+
+export interface PlanChoice {
+  /** A value for `--plan`. */
+  readonly plan: string;
+  /** The name under which its resources are stored. Plans may share one until the next run that writes. */
+  readonly ledger: string;
+  /** The lines that have resources. */
+  readonly lines: readonly string[];
 }
 
 export interface State {
@@ -66,7 +80,7 @@ export interface ApprovalRef {
 /** Records a decision and wakes the run. If the user has already decided, returns that earlier decision. */
 export type RecordDecision = (store: Store, ...request: Parameters<typeof submitDecision> extends [unknown, ...infer Rest] ? Rest : never) => Promise<Decision>;
 
-export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout'> {
+export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout' | 'to' | 'as'> {
   readonly intent: RunCommand;
   readonly options: Pick<RunOptions, 'only' | 'confirmed'> & { readonly reconcile: boolean; readonly recreate?: string[] };
   /** An adopt, accept, reconcile, recreate or confirm command to record first. */

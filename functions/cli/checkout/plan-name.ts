@@ -1,27 +1,34 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { Policy } from '../../../shared/model/config/policy.ts';
-import { planWithPath } from '../../../shared/plan/plan-path.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
 import { git } from './git.ts';
 import { pathInRepository } from './pushed.ts';
 
-/** Looks up a plan file's name in the policy of the last fetched default branch, then of HEAD. For reads only: writes use the current policy. */
-export async function findPlanName(root: string, cwd: string, plan: string): Promise<string> {
-  const path = pathInRepository(root, cwd, plan);
-  for (const policy of await committedPolicies(root)) {
-    const found = planWithPath(policy.plans, path);
-    if (found) return found.name;
-  }
-  return defaultPlanName;
-}
+/** A value of `--plan` or `--to` as an installation expects it: a plan's name, or a path from the repository root. */
+export const planReference = (root: string, cwd: string, plan: string): string =>
+  isPlanName(plan) && !isFile(cwd, plan) ? plan : pathInRepository(root, cwd, plan);
 
 /** Returns an empty list if no committed policy is valid. */
 export const configuredPlans = async (root: string): Promise<Policy['plans']> => (await committedPolicies(root))[0]?.plans ?? [];
 
-async function committedPolicies(root: string): Promise<Policy[]> {
+/** The policy of the last fetched default branch, then of HEAD. For reads only: writes use the current policy. */
+export async function committedPolicies(root: string): Promise<Policy[]> {
   const shown = await Promise.all(['refs/remotes/origin/HEAD', 'HEAD'].map((commit) => git(root, 'show', `${commit}:${policyPath}`)));
   return shown.flatMap((one) => (one.ok ? (readPolicy(one.text, policyPath).policy ?? []) : []));
 }
 
-/** The plan name used locally, and wherever lockkeeper.yaml gives none. */
+/** The plan name wherever lockkeeper.yaml gives none. */
 export const defaultPlanName = 'main';
+
+/** Whether a word could be the name of a plan in the policy. */
+export const isPlanName = (word: string): boolean => /^[a-z][a-z0-9_-]{0,39}$/.test(word);
+
+export function isFile(folder: string, path: string): boolean {
+  try {
+    return statSync(resolve(folder, path)).isFile();
+  } catch {
+    return false;
+  }
+}

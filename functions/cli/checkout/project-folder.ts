@@ -18,7 +18,7 @@ export interface ProjectInvocation<I> {
  * Searches upward for the project folder: the nearest with a plan file, else the nearest with state, else the repository root. Explicit paths
  * stay relative to `startFolder`. Outside a repository, and for `init` without a plan file, `startFolder` is the project folder.
  */
-export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'stateDir' | 'command' | FileField>>(
+export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 'stateDir' | 'command' | FileField>>(
   startFolder: string,
   invocation: I,
 ): ProjectInvocation<I> {
@@ -29,9 +29,11 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'stateD
     nearestWith(...planSpellings(defaults.plan)) ?? (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ?? top ?? startFolder;
   const spelled = (path: string): string => planSpellings(path).find((one) => existsSync(resolve(cwd, one))) ?? path;
   if (cwd === startFolder) return { cwd, invocation: { ...invocation, plan: spelled(invocation.plan) } };
-  const plan = invocation.plan === defaults.plan ? invocation.plan : relative(cwd, resolve(startFolder, invocation.plan));
+  const isName = (word: string): boolean => !/[./\\]/.test(word) && !statSync(resolve(startFolder, word), { throwIfNoEntry: false })?.isFile();
+  const rebased = (path: string): string => (path === defaults.plan || isName(path) ? path : relative(cwd, resolve(startFolder, path)));
+  const [plan, to] = [rebased(invocation.plan), invocation.to === undefined ? {} : { to: rebased(invocation.to) }];
   const stateDir = invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
-  return { cwd, invocation: { ...invocation, plan: spelled(plan), stateDir, ...resolveFiles(invocation, startFolder) } };
+  return { cwd, invocation: { ...invocation, plan: spelled(plan), ...to, stateDir, ...resolveFiles(invocation, startFolder) } };
 }
 
 /** Returns the folder that the search for the project starts in. @throws LockkeeperError USAGE */

@@ -46,6 +46,28 @@ export const recoveryCommands = {
     examples: ['', '--all'],
     load: async () => (await import('../commands/run.ts')).runCommand('prune'),
   },
+  forget: {
+    group,
+    summary: 'Stop managing the resources of a line, without deleting them',
+    details: 'Remove the line from the plan file too. Protected environments require approval.',
+    arguments: [{ ...line, usage: '[line]', help: 'line whose resources to forget' }],
+    options: [flag('--all', 'forget the resources of every line')],
+    examples: ['db --env production', '--all --plan billing'],
+    load: async () => (await import('../commands/run.ts')).runCommand('forget'),
+  },
+  move: {
+    group,
+    summary: 'Transfer the resources of a line to another plan',
+    details: 'Changes nothing at the provider. --plan selects the plan that has them now. Protected environments require approval.',
+    arguments: [{ ...line, usage: '[line]', help: 'line whose resources to transfer' }],
+    options: [
+      required('--to <file>', 'file or name of the plan that receives them'),
+      flag('--as <line>', 'id of the line in that plan, if it differs'),
+      flag('--all', 'transfer the resources of every line'),
+    ],
+    examples: ['db --to data.plan.yaml', '--all --plan shop --to store --env production'],
+    load: async () => (await import('../commands/run.ts')).runCommand('move'),
+  },
   recover: {
     group,
     summary: 'Rebuild a damaged ledger from the latest valid receipt',

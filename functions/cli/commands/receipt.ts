@@ -13,12 +13,15 @@ import type { Store } from '../model/session.ts';
 import { type HintFlags, reportWithFlags, withFlags } from '../output/next-command.ts';
 import { loadRunReport } from '../runs/run-report.ts';
 import type { CommandHandler } from './command.ts';
+import { forEachPlan, plansToRead } from './each-plan.ts';
 import type { View } from './view.ts';
 import { readCommand } from './view.ts';
 
-export const receiptCommand: CommandHandler<Input<never, 'run'>> = (input, context) =>
+export const receiptCommand: CommandHandler<Input<never, 'run'>> = async (input, context) =>
   input.run === undefined
-    ? context.backend.readScope(input, ({ store }, scope) => latestReceipt(store, scope, input))
+    ? forEachPlan(input, await plansToRead(input, context.backend), (one) =>
+        context.backend.readScope(one, ({ store }, scope) => latestReceipt(store, scope, one)),
+      )
     : readCommand(receiptOfRun)(input, context);
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT, RECEIPT_VERSION */

@@ -1,20 +1,36 @@
 import type { LineCommandRequest } from '../../../events/line-command.ts';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { listed } from '../../../shared/errors/quoted.ts';
+import type { PlanChoice } from '../backends/backend.ts';
 import type { Input, LineVerb, RunCommand } from '../model/input.ts';
-import { buildLineCommand, ledgerOptions } from '../model/input.ts';
+import { buildLineCommand, ledgerOptions, moveTarget, worksFromLedger } from '../model/input.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
+import { forEachPlan } from './each-plan.ts';
 
-type RunInput = Input<never, 'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'yes'>;
+type RunInput = Input<never, 'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'yes' | 'to' | 'as'>;
 
-/** `plan`, `apply`, `destroy`, `prune` and `recover`: starts a run and waits until it pauses or finishes. */
+/** `plan`, `apply`, `destroy`, `prune`, `forget`, `move` and `recover`: starts a run and waits until it pauses or finishes. */
 export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest): CommandHandler<RunInput> {
   return async (input, { backend }) => {
     const { reconcile = false, recreate } = input;
     const options = { reconcile, ...(recreate && { recreate: [...recreate] }), ...ledgerOptions({ ...input, command: intent }) };
-    const { report, facts, timeout } = await backend.run({ ...input, intent, options, lineCommand });
-    const result = runResult(report, input, facts);
-    return timeout ? withTimeout(result, timeout) : result;
+    const target = moveTarget(input);
+    const plans = worksFromLedger(intent) ? coveredPlans(intent, input, await backend.plansInScope(input)) : [];
+    return forEachPlan(input, plans, async (selected) => {
+      const { report, facts, timeout } = await backend.run({ ...selected, ...target, intent, options, lineCommand });
+      const result = runResult(report, selected, facts);
+      return timeout ? withTimeout(result, timeout) : result;
+    });
   };
+}
+
+/** @throws LockkeeperError USAGE if a `forget` or `move` could mean several plans. */
+function coveredPlans(intent: RunCommand, { line, to }: RunInput, all: readonly PlanChoice[]): string[] {
+  const holders = all.filter(({ plan, lines }) => plan !== to && (line === undefined || lines.includes(line)));
+  const plans = (holders.length > 0 ? holders : all.slice(0, 1)).map(({ plan }) => plan);
+  if (plans.length <= 1 || (intent !== 'forget' && intent !== 'move')) return plans;
+  throw new LockkeeperError({ code: 'USAGE', message: `Several plans have such resources: ${listed(plans)}.`, hint: 'Select one with --plan.' });
 }
 
 /** `adopt`, `accept`, `reconcile`, `recreate` and `confirm`: an apply with an instruction for one line. */

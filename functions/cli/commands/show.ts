@@ -19,15 +19,22 @@ import { approvalSections } from '../output/approval-list.ts';
 import { freezeRows } from '../output/freeze-list.ts';
 import type { HintFlags } from '../output/next-command.ts';
 import { listActiveRuns } from '../runs/poll-run.ts';
-import type { CommandHandler } from './command.ts';
+import type { CommandContext, CommandHandler } from './command.ts';
+import { forEachPlan, plansToRead } from './each-plan.ts';
 import { showPlan } from './plans.ts';
 import { listApprovals, listedRun, runRows, waitingRows } from './runs.ts';
 import { readCommand } from './view.ts';
 
 export const showCommand: CommandHandler<Input<never, 'digest' | 'full'>> = (input, context) =>
-  input.digest === undefined
-    ? context.backend.readScope(input, ({ store }, scope) => show(store, scope, input, declaredEnvironments(context.cwd, input.plan).declared))
-    : readCommand(showPlan)(input, context);
+  input.digest === undefined ? showScope(input, context) : readCommand(showPlan)(input, context);
+
+async function showScope(input: Input, { backend, cwd }: CommandContext): Promise<CommandResult> {
+  const result = await forEachPlan(input, await plansToRead(input, backend), (one) =>
+    backend.readScope(one, ({ store }, scope) => show(store, scope, one, declaredEnvironments(cwd, one.plan).declared)),
+  );
+  const plans = result.document['plans'] as readonly { readonly managed: readonly ManagedResource[] }[] | undefined;
+  return plans ? { ...result, document: { ...result.document, managed: plans.flatMap(({ managed }) => managed) } } : result;
+}
 
 interface ManagedResource {
   readonly line: string;

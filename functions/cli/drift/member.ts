@@ -1,22 +1,31 @@
+import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { listed, quoted } from '../../../shared/errors/quoted.ts';
 import { planWithPath } from '../../../shared/plan/plan-path.ts';
-import { configuredPlans, defaultPlanName } from '../checkout/plan-name.ts';
+import { listedPlans } from '../checkout/listed-plans.ts';
+import { configuredPlans, defaultPlanName, isFile } from '../checkout/plan-name.ts';
 import { pathInRepository } from '../checkout/pushed.ts';
+import { resolveCheckout } from '../checkout/release.ts';
 import { findRemote } from '../checkout/remote.ts';
 import type { Context } from '../model/context.ts';
 import type { DriftInput } from '../model/input.ts';
 import { ReadRefused } from './refused-read.ts';
 
 /**
- * Sets `plan` to the file that `--member` selects. With `--stack`, members are the plans in lockkeeper.yaml; locally there is only one.
+ * Sets `plan` to the file that `--member` selects. Members are the plans in lockkeeper.yaml. Locally, `main` also stands for the selected file.
  * @throws ReadRefused if the member is unknown or ambiguous.
  */
 export async function resolveMember(input: DriftInput, { cwd }: Pick<Context, 'cwd'>): Promise<DriftInput> {
   const { member, stack, plan } = input;
   if (stack === undefined) {
-    if (member === undefined || member === defaultPlanName) return input;
-    throw new ReadRefused('no-drift-read', `Unknown member ${quoted(member)}. Without --stack, use ${defaultPlanName} or the id of a stack line.`);
+    if (member === undefined || (member === defaultPlanName && isFile(cwd, plan))) return input;
+    const checkout = await resolveCheckout(cwd);
+    const { plans } = await listedPlans(checkout);
+    const found = plans.find(({ name }) => name === member);
+    if (found) return { ...input, plan: relative(realpathSync(cwd), join(realpathSync(checkout.folder), found.path)) };
+    if (member === defaultPlanName || member === plan) return input;
+    const names = plans.length === 0 ? defaultPlanName : plans.map(({ name }) => name).join(', ');
+    throw new ReadRefused('no-drift-read', `Unknown member ${quoted(member)}. Without --stack, use ${names} or the id of a stack line.`);
   }
   const { root } = await findRemote(cwd);
   const plans = await configuredPlans(root);

@@ -5,7 +5,7 @@ import type { RunOptions } from '../../../shared/model/run/run.ts';
 import type { SetupFlags } from './setup-flags.ts';
 
 /** The commands that start a run. */
-export type RunCommand = 'plan' | 'apply' | 'destroy' | 'prune' | 'recover';
+export type RunCommand = 'plan' | 'apply' | 'destroy' | 'prune' | 'forget' | 'move' | 'recover';
 export type LineVerb = LineCommandRequest['verb'];
 export type VerdictCommand = 'approve' | 'reject';
 
@@ -31,8 +31,13 @@ export interface Invocation extends SetupFlags {
   readonly restore?: boolean;
   readonly all?: boolean;
   readonly yes?: boolean;
-  /** The plan file's path, relative to the context's `cwd`. */
+  /** The plan file's path, relative to the context's `cwd`. Commands that need no plan file also accept a plan's name. */
   readonly plan: string;
+  /** `plan` was chosen, although it may equal the default. */
+  readonly planGiven?: true;
+  /** For `move`: the receiving plan, given like `plan`, and the line's id there. */
+  readonly to?: string;
+  readonly as?: string;
   readonly env?: string;
   readonly pr?: number;
   readonly branch?: string;
@@ -81,7 +86,7 @@ export const buildLineCommand = ({ line = '', until, reason }: Pick<Invocation, 
 export type Target = Pick<Invocation, 'stack' | 'local' | 'sim' | 'stateDir' | 'concurrency'>;
 
 /** Selects the plan file, environment and scope. Missing fields come from `LOCKKEEPER_CTX_*`, CI variables or git. */
-export type Selector = Pick<Invocation, 'plan' | 'env' | 'pr' | 'branch' | 'sha'>;
+export type Selector = Pick<Invocation, 'plan' | 'planGiven' | 'env' | 'pr' | 'branch' | 'sha'>;
 
 /** A command's input: the global flags, plus its own required and optional fields. */
 export type Input<Needed extends keyof Invocation = never, Optional extends keyof Invocation = never> = Target &
@@ -90,20 +95,31 @@ export type Input<Needed extends keyof Invocation = never, Optional extends keyo
   Partial<Pick<Invocation, Optional>>;
 
 /** These commands use only the ledger and receipts, so they need no plan file or pushed commit. */
-export const worksFromLedger = (command: RunCommand): boolean => command === 'destroy' || command === 'prune' || command === 'recover';
+export const worksFromLedger = (command: RunCommand): boolean => command !== 'plan' && command !== 'apply';
 
 /** `prune` and `recover` only preview their changes unless `confirmed` is set. @throws LockkeeperError USAGE */
 export function ledgerOptions({ command, line, all, yes }: Pick<Invocation, 'command' | 'line' | 'all' | 'yes'>): Pick<RunOptions, 'only' | 'confirmed'> {
   if (command === 'recover') return yes ? { confirmed: true } : {};
-  if (command !== 'prune') return {};
+  if (command !== 'prune' && command !== 'forget' && command !== 'move') return {};
   if (line !== undefined && all)
     throw new LockkeeperError({
       code: 'USAGE',
       message: 'A line and --all cannot be combined.',
-      hint: 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.',
+      hint: command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
     });
   if (line !== undefined) return { only: line, confirmed: true };
-  return all ? { confirmed: true } : {};
+  if (all) return { confirmed: true };
+  if (command === 'prune') return {};
+  throw new LockkeeperError({ code: 'USAGE', message: `Name the line to ${command}, or pass --all.`, hint: 'Run `lockkeeper show` to list the lines.' });
+}
+
+/** Where `move` transfers to. @throws LockkeeperError USAGE */
+export function moveTarget({ line, to, as }: Pick<Invocation, 'line' | 'to' | 'as'>): Pick<Invocation, 'to' | 'as'> {
+  if (as !== undefined && line === undefined)
+    throw new LockkeeperError({ code: 'USAGE', message: '--as renames one line and cannot be combined with --all.', hint: 'Name the line, or remove --as.' });
+  if (to === '' || as === '')
+    throw new LockkeeperError({ code: 'USAGE', message: `${to === '' ? '--to' : '--as'} is empty.`, hint: 'Run `lockkeeper move --help`.' });
+  return { ...(to === undefined ? {} : { to }), ...(as === undefined ? {} : { as }) };
 }
 
 export type DriftInput = Input<never, 'member' | 'read' | 'resource' | 'components' | 'show' | 'json' | 'text' | 'stream' | 'output' | 'failOnDrift'>;

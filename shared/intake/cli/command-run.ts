@@ -2,12 +2,16 @@ import type { CommandRecord } from '../../../events/command-record.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { listed, quoted } from '../../errors/quoted.ts';
 import type { Policy, PolicyPlan } from '../../model/config/policy.ts';
+import type { PlanSource } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { NewRun } from '../../store/runs/create-run.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { handoverOptions } from '../requests/handover.ts';
+import { formerPlan, listedPlan, storedPlans } from '../requests/stored-plans.ts';
 
 type RunCommand = CommandRecord & { readonly intent: RunKind };
 
@@ -15,16 +19,23 @@ type RunCommand = CommandRecord & { readonly intent: RunKind };
  * Builds the run for a CLI command: resolves the plan and scope, and checks that the commit is pushed.
  * @throws LockkeeperError PLAN_MISSING, COMMIT_NOT_PUSHED, NOT_FOUND, POLICY_DENIED, USAGE.
  */
-export async function buildCommandRun(ports: Pick<Ports, 'codeHost'>, repository: Repository, policy: Policy, command: RunCommand): Promise<NewRun> {
-  const plan = requirePlanAt(policy, command.path);
+export async function buildCommandRun(
+  ports: Pick<Ports, 'codeHost' | 'table' | 'objects'>,
+  repository: Repository,
+  policy: Policy,
+  given: CommandRecord & { readonly intent: RunKind | 'forget' | 'move' },
+): Promise<NewRun> {
+  const command: RunCommand = { ...given, intent: given.intent === 'forget' || given.intent === 'move' ? 'prune' : given.intent };
+  const known = needsNoCommit.has(command.intent) ? listedPlan(policy.plans, command.path) : requirePlanAt(policy, command.path);
   const target =
     command.pullRequest === undefined ? await onBranch(ports, repository, command) : await onPullRequest(ports, repository, command, command.pullRequest);
   const { environment, commit, person } = command;
   const scope = scopeName({ pullRequest: target.pullRequest, branch: target.branch, defaultBranch: repository.defaultBranch });
+  const plan = known ?? (await requireFormerPlan(ports, policy, { repository: repository.id, environment, scope }, command.path));
   const { only, confirmed, recreate } = command;
   const selection = { ...(only === undefined ? {} : { only }), ...(confirmed ? { confirmed } : {}), ...(recreate ? { recreate } : {}) };
   const busy = command.intent === 'recover' ? 'fail' : 'wait';
-  const options = { busy, ...(command.reconcile ? { reconcile: true } : {}), ...selection } as const;
+  const options = { busy, ...(command.reconcile ? { reconcile: true } : {}), ...selection, ...handoverOptions(policy, given.intent, given) } as const;
   return {
     repository,
     plan: { name: plan.name, path: plan.path },
@@ -35,6 +46,16 @@ export async function buildCommandRun(ports: Pick<Ports, 'codeHost'>, repository
     options,
     ...(person.name === undefined ? {} : { triggeredBy: person.name }),
   };
+}
+
+/** A plan that left the policy can still be selected where it has state. */
+async function requireFormerPlan(
+  ports: Pick<Ports, 'table' | 'objects'>,
+  policy: Policy,
+  place: Omit<ScopeAddress, 'plan'>,
+  nameOrPath: string,
+): Promise<PlanSource> {
+  return formerPlan(policy.plans, await storedPlans(ports, place), nameOrPath) ?? requirePlanAt(policy, nameOrPath);
 }
 
 /** Finds the policy's plan with this file path. @throws LockkeeperError PLAN_MISSING. */

@@ -19,8 +19,8 @@ import { readRun } from '../../store/runs/run-store.ts';
 import { buildUndoRun, undoRun } from '../../store/runs/undo.ts';
 import { commandKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
-import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { confirmLine } from '../requests/confirm-line.ts';
+import { affectedLines } from '../requests/handover.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { buildCommandRun } from './command-run.ts';
@@ -95,7 +95,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
 
 /** Resumes the run waiting on a manual step, even if its pull request is closed or its branch is deleted. */
 async function confirmManualStep(
-  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'stack' | 'objects'>,
   repository: Repository,
   policy: Policy,
   command: CommandRecord,
@@ -127,7 +127,7 @@ async function changeFreeze(
 /** Authorizes removal of protected resources before the run is created. The run still requires approval. */
 async function authorizeRunRemoval(ports: Pick<Ports, 'codeHost' | 'stack' | 'table'>, policy: Policy, run: NewRun, by: Actor): Promise<void> {
   if (run.intent === 'prune' && !run.options.confirmed) return;
-  await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
+  await authorizeRemoval(ports, by, run, policy, affectedLines(run, await readLedger(ports.table, runScope(run))));
 }
 
 const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({ name: name ?? '', through: 'aws', principal });

@@ -21,7 +21,7 @@ const plan = z
       /^[a-z][a-z0-9_-]{0,39}$/,
       'a plan name must start with a letter and have up to 40 lower-case letters, digits, `_` or `-`, as in `billing`',
       'billing',
-    ).meta({ description: 'Name shown in checks and comments. It is part of the ledger key, so a renamed plan starts with no managed resources.' }),
+    ).meta({ description: 'Name shown in checks and comments. The plan’s state is stored under it.' }),
     path: patternString(
       /^(?!\/)(?!(?:.*\/)?\.{1,2}\/)(?!.*\/\/)[ -[\]-~\u00a1-\uffff]{1,250}\.ya?ml$/,
       'expected a `.yaml` or `.yml` path relative to the repository root, with `/` separators and no `.` or `..` segments',

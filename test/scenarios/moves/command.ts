@@ -1,16 +1,18 @@
 /** Runs a scenario's CLI commands through the real parser, either locally or as with `--stack`. */
 
-import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { RecordDecision } from '../../../functions/cli/backends/backend.ts';
+import { holderOf, type KnownPlans, planOptions, selectPlan, storePlanFile } from '../../../functions/cli/backends/local/select-plan.ts';
 import { type CommandRequest, sendCommand, waitForCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal, waitUntilEvaluated } from '../../../functions/cli/backends/remote/decisions.ts';
 import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
 import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
+import { findLedgerName } from '../../../functions/cli/backends/remote/ledger-name.ts';
+import { readPlanBytes } from '../../../functions/cli/checkout/plan-file.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import { absorbInto, absorbResult } from '../../../functions/cli/commands/absorb.ts';
 import { decisionResult, recordOrFindDecision } from '../../../functions/cli/commands/decide.ts';
@@ -26,7 +28,7 @@ import { toolOutput } from '../../../functions/cli/commands/tool-output.ts';
 import { validate } from '../../../functions/cli/commands/validate.ts';
 import type { View } from '../../../functions/cli/commands/view.ts';
 import { withdrawalResult } from '../../../functions/cli/commands/withdraw.ts';
-import { buildLineCommand, type Invocation, ledgerOptions, type RunCommand, worksFromLedger } from '../../../functions/cli/model/input.ts';
+import { buildLineCommand, type Invocation, ledgerOptions, moveTarget, type RunCommand, worksFromLedger } from '../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
 import type { HintFlags } from '../../../functions/cli/output/next-command.ts';
@@ -42,12 +44,13 @@ import { codes } from '../../../shared/errors/codes.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { confirmStep, findStep } from '../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../shared/intake/requests/record-line-command.ts';
+import { storedPlans } from '../../../shared/intake/requests/stored-plans.ts';
 import { cancelRun } from '../../../shared/lifecycle/control/cancel.ts';
 import { retryRun } from '../../../shared/lifecycle/control/retry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { scopeName } from '../../../shared/plan/scope.ts';
 import { loginForPrincipal } from '../../../shared/policy/policy.ts';
-import { policyFrom } from '../../../shared/policy/read.ts';
+import { policyFrom, readPolicy } from '../../../shared/policy/read.ts';
 import { unmappedPrincipalError } from '../../../shared/policy/unmapped-principal.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { recordDecision } from '../../../shared/store/approvals/decision.ts';
@@ -125,7 +128,7 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'validate') return runValidate(fixture, invocation);
   if (name === 'init') return runInit(fixture, invocation, step);
   if (name === 'absorb') return runAbsorb(fixture, invocation, step);
-  if (name === 'plan' || name === 'apply' || name === 'destroy' || name === 'prune' || name === 'recover')
+  if (name === 'plan' || name === 'apply' || name === 'destroy' || name === 'prune' || name === 'forget' || name === 'move' || name === 'recover')
     return start(fixture, { ...invocation, command: name }, step);
   if (name === 'adopt' || name === 'accept' || name === 'reconcile' || name === 'recreate')
     return start(fixture, { ...invocation, command: 'apply' }, step, buildLineCommand(invocation, name));
@@ -149,14 +152,15 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
 const viewOf = (fixture: ScenarioFixture, invocation: Invocation): View => ({ ...invocation, store: storeOf(fixture), repository, flags: invocation });
 
 /** Shows the plan with the given digest, or else the resources of the current scope. */
-function runShow(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
+async function runShow(fixture: ScenarioFixture, invocation: Invocation): Promise<CommandResult> {
   if (invocation.digest !== undefined) return showPlan(viewOf(fixture, invocation));
   const { environment, branch, commit, pullRequest } = resolveTarget(fixture, invocation);
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
-  const address = { repository: repository.id, plan: 'main', environment, scope };
+  const plan = await ledgerName(fixture, invocation);
+  const address = { repository: repository.id, plan, environment, scope };
   return show(
     storeOf(fixture),
-    { repository, folder: '', plan: 'main', environment, scope, branch, sha: commit, key: scopeKey(address), path: scopePath(address) },
+    { repository, folder: '', plan, environment, scope, branch, sha: commit, key: scopeKey(address), path: scopePath(address) },
     invocation,
   );
 }
@@ -237,7 +241,7 @@ async function start(
 ): Promise<CommandResult> {
   const { command: intent, reconcile, plan: path } = invocation;
   const where = resolveTarget(fixture, invocation);
-  const told = { ...ledgerOptions(invocation), ...recreated(invocation) };
+  const told = { ...ledgerOptions(invocation), ...moveTarget(invocation), ...recreated(invocation) };
   if (fixture.scenario.host === 'machine') return startLocally(fixture, invocation, where, step, said);
   await personOf(fixture, step, intent !== 'plan');
   return runRemotely(fixture, { intent, owner: demo.owner, name: demo.repository, path, reconcile, ...told, ...where, ...(said ? { said } : {}) }, step);
@@ -261,11 +265,13 @@ async function startLocally(
   const { command: intent, reconcile, local } = invocation;
   const store = storeOf(fixture);
   const { stack: beside } = await loadPolicy(fixture.house.world(), repository);
-  const object = `plans/${createHash('sha256').update(fixture.plan).digest('hex')}.yaml`;
-  if (!worksFromLedger(intent)) await store.objects.put(object, fixture.plan, { ifAbsent: true });
   const { pullRequest, branch } = where;
   const scope = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
-  const plan = { name: 'main', path: planPath, ...(worksFromLedger(intent) ? {} : { object }) };
+  const { plan, ofPlans } = await inWorkingTree(fixture, invocation, async (known) => {
+    const selected = selectPlan(known, invocation.plan);
+    const file = worksFromLedger(intent) ? {} : { object: await storePlanFile(store, readPlanBytes(known.cwd, selected.path)) };
+    return { plan: { ...selected, ...file }, ofPlans: await planOptions(store, known, selected, { ...invocation, intent }) };
+  });
   const by = { name: step.as ?? 'kim', through: 'machine' } as const;
   const ruling = said && overrideForLineCommand(said, by, new Date(store.clock.now()).toISOString());
   const begin = store.ids.fresh();
@@ -278,9 +284,16 @@ async function startLocally(
       runIdOf(begin, { plan, environment }),
       ruling,
     );
-  const options = { reconcile, busy: 'fail', ...ledgerOptions(invocation), ...recreated(invocation), ...(local && beside ? { beside } : {}) } as const;
+  const options = {
+    reconcile,
+    busy: 'fail',
+    ...ofPlans,
+    ...ledgerOptions(invocation),
+    ...recreated(invocation),
+    ...(local && beside ? { beside } : {}),
+  } as const;
   const id = await createRun(store, begin, {
-    intent,
+    intent: intent === 'forget' || intent === 'move' ? 'prune' : intent,
     repository,
     plan,
     scope,
@@ -290,6 +303,39 @@ async function startLocally(
   await drainQueues(fixture, step);
   return readRunResult(fixture, id);
 }
+
+const listedPlans = (fixture: ScenarioFixture) =>
+  readPolicy(fetchedPolicy(fixture) ?? 'version: 1', 'lockkeeper.yaml', { leastLeaseMs: 0 }).policy?.plans ?? [];
+
+function placeOf(fixture: ScenarioFixture, invocation: Invocation) {
+  const { environment, branch, pullRequest } = resolveTarget(fixture, invocation);
+  return { repository: repository.id, environment, scope: scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch }) };
+}
+
+/** Writes the plan files of the commit at hand to a folder, with the default plan as last edited. */
+async function inWorkingTree<T>(fixture: ScenarioFixture, invocation: Invocation, use: (known: KnownPlans) => Promise<T>): Promise<T> {
+  const cwd = mkdtempSync(join(tmpdir(), 'lockkeeper-scenario-'));
+  try {
+    const plans = listedPlans(fixture).map(({ name, path }) => ({ name, path }));
+    const committed = fixture.house.sim.state().github.repositories[0]?.commits[resolveTarget(fixture, invocation).commit]?.files ?? {};
+    const files: Record<string, string | undefined> = { ...committed, [planPath]: fixture.plan === 'none' ? undefined : fixture.plan };
+    for (const [path, text] of Object.entries(files)) {
+      if (text === undefined || !/\.ya?ml$/.test(path)) continue;
+      mkdirSync(dirname(join(cwd, path)), { recursive: true });
+      writeFileSync(join(cwd, path), text);
+    }
+    const listed = plans.every(({ name, path }) => name === 'main' && path === planPath) ? [] : plans;
+    return await use({ cwd, root: cwd, listed, stored: await storedPlans(storeOf(fixture), placeOf(fixture, invocation)), sharesFolder: false });
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+/** The plan whose ledger a command reads. */
+const ledgerName = (fixture: ScenarioFixture, invocation: Invocation): Promise<string> =>
+  fixture.scenario.host === 'machine'
+    ? inWorkingTree(fixture, invocation, async (known) => holderOf(known, selectPlan(known, invocation.plan)))
+    : findLedgerName(storeOf(fixture), placeOf(fixture, invocation), listedPlans(fixture), invocation.plan);
 
 async function readRunResult(fixture: ScenarioFixture, id: string, about?: 'cancel' | 'undo'): Promise<CommandResult> {
   const run = await fixture.house.run(id);
@@ -341,9 +387,7 @@ async function runConfirm(fixture: ScenarioFixture, invocation: Invocation, step
     return runRemotely(fixture, { intent: 'apply', owner: demo.owner, name: demo.repository, path, reconcile: false, said, ...where }, step);
   }
   const store = storeOf(fixture);
-  const { environment, branch, pullRequest } = where;
-  const name = scopeName({ pullRequest, branch, defaultBranch: repository.defaultBranch });
-  const scope = scopeKey({ repository: repository.id, plan: 'main', environment, scope: name });
+  const scope = scopeKey({ ...placeOf(fixture, invocation), plan: await ledgerName(fixture, invocation) });
   const found = await findStep(store, scope, line);
   const word = { by: { name: step.as ?? 'kim', through: 'machine' as const }, start: store.ids.fresh(), at: new Date(store.clock.now()).toISOString() };
   if (!('done' in found)) await confirmStep(fixture.house.world(), scope, found, word);

@@ -1,7 +1,9 @@
-import { defaultPlanName } from '../../checkout/plan-name.ts';
+import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
+import { isFile } from '../../checkout/plan-name.ts';
 import { locateScope, resolveCheckout, resolveScope } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { Backend } from '../backend.ts';
+import { findKnownPlans, hasDefaultPlan, holderOf, plansWithState, selectPlan } from './select-plan.ts';
 import { confirmManualStep, startLocalRun, startLocalScan } from './start-run.ts';
 import type { StorageOptions } from './storage.ts';
 import { createStorage } from './storage.ts';
@@ -12,18 +14,28 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
   const storage = createStorage(options, context);
   const { cwd, environment } = context;
   const local = { ...context, storage, target: options };
+  const project = { cwd, stateDir: options.stateDir };
   return {
     async read(use) {
       const { repository } = await resolveCheckout(cwd);
       return storage.read((store) => use({ store, repository }));
     },
     async readScope(selector, use) {
-      const scope = locateScope(await resolveScope(selector, environment, cwd), defaultPlanName);
-      return storage.read((store) => use({ store, repository: scope.repository }, scope));
+      const place = await resolveScope(selector, environment, cwd);
+      return storage.read(async (store) => {
+        const known = await findKnownPlans(store, place, project);
+        return use({ store, repository: place.repository }, locateScope(place, holderOf(known, selectPlan(known, selector.plan))));
+      });
+    },
+    async plansInScope(selector) {
+      if (selector.planGiven || selector.plan !== defaultPlanPath || isFile(cwd, defaultPlanPath)) return [];
+      const place = await resolveScope(selector, environment, cwd);
+      const known = await storage.read((store) => findKnownPlans(store, place, project));
+      return hasDefaultPlan(known) ? [] : plansWithState(known);
     },
     async write(_purpose, use) {
       const checkout = await resolveCheckout(cwd);
-      return storage.write(checkout.folder, (sessions) => use(createLocalWriter(sessions, checkout, context)));
+      return storage.write(checkout.folder, (sessions) => use(createLocalWriter(sessions, checkout, { ...context, ...project })));
     },
     run: (request) => (request.lineCommand?.verb === 'confirm' ? confirmManualStep(request, request.lineCommand.line, local) : startLocalRun(request, local)),
     scan: (request) => startLocalScan(request, local),

@@ -1,9 +1,10 @@
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
-import { sha256 } from '../../../../shared/json/sha256.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
-import type { Run, RunOptions } from '../../../../shared/model/run/run.ts';
+import type { PlanSource, RunOptions } from '../../../../shared/model/run/run.ts';
+import { scopeFlagsOf, shellQuote } from '../../../../shared/model/run/suggested-commands.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
+import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
@@ -18,7 +19,6 @@ import { configuredInstallation } from '../../checkout/configured-installation.t
 import { fetchMissing } from '../../checkout/fetch-missing.ts';
 import type { PlanFile } from '../../checkout/plan-file.ts';
 import { activeLines, declaredEnvironments, readPlanFile } from '../../checkout/plan-file.ts';
-import { defaultPlanName } from '../../checkout/plan-name.ts';
 import type { Checkout, Release } from '../../checkout/release.ts';
 import { locateScope, releaseContext, resolveRelease } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
@@ -26,6 +26,7 @@ import type { Selector, Target } from '../../model/input.ts';
 import { worksFromLedger } from '../../model/input.ts';
 import { throwIfInterrupted } from '../../model/interrupted.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
+import { withFlags } from '../../output/next-command.ts';
 import type { RunOutcome } from '../../runs/outcome.ts';
 import { awaitOutcome } from '../../runs/outcome.ts';
 import type { PollOptions } from '../../runs/poll-run.ts';
@@ -35,6 +36,7 @@ import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import type { ScanOutcome, ScanRequest, StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
+import { findKnownPlans, holderOf, type KnownPlans, planOptions, plansWithState, selectPlan, storePlanFile, storePlans } from './select-plan.ts';
 import { stateWarnings, withWarnings } from './state-warnings.ts';
 import { type LocalStorage, localPollMs } from './storage.ts';
 import { attribution, localUser, runAuthor } from './writer.ts';
@@ -57,21 +59,32 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
 
   return withResumedState(release, context, async (sessions, polling) => {
     const { store } = sessions.current();
-    const scope = locateScope(release, defaultPlanName).key;
-    const declared = file ? undefined : declaredEnvironments(cwd, request.plan).declared;
+    const known = await findKnownPlans(store, release, { cwd, stateDir: target.stateDir });
+    const selected = selectPlan(known, request.plan);
+    const holder = holderOf(known, selected);
+    const plan = intent === 'recover' ? { ...selected, name: holder } : selected;
+    const scope = locateScope(release, plan.name).key;
+    const held = locateScope(release, holder).key;
+    const declared = file ? undefined : declaredEnvironments(cwd, plan.path).declared;
     // A scope that has state stays valid after its environment is removed from the plan file.
-    if (declared && !(await readHead(store.table, scope))) assertEnvironmentDeclared({ environments: declared }, release.environment);
+    if (declared && !(await readHead(store.table, held))) assertEnvironmentDeclared({ environments: declared }, release.environment);
     const busy = intent === 'plan' || intent === 'recover' ? 'fail' : request.wait ? 'wait' : await chooseBusyPolicy(sessions, scope, reporter.note);
     const bypassed = target.local ? await configuredInstallation(release.folder) : undefined;
-    const options: RunOptions = { ...request.options, ...runAuthor(), busy, ...(bypassed === undefined ? {} : { beside: bypassed }) };
-    const warnings = await stateWarnings(store, { ...target, command: intent }, { repository: release.repository.id, scope, environment });
+    const options: RunOptions = {
+      ...request.options,
+      ...(await planOptions(store, known, plan, request)),
+      ...runAuthor(),
+      busy,
+      ...(bypassed === undefined ? {} : { beside: bypassed }),
+    };
+    const warnings = await stateWarnings(store, { ...target, command: intent }, { repository: release.repository.id, scope: held, environment });
     const key = store.ids.fresh();
-    if (override) await recordOverrideForRun(store, scope, key, runIdOf(key, { plan: { name: defaultPlanName }, environment: release.environment }), override);
+    if (override) await recordOverrideForRun(store, scope, key, runIdOf(key, { plan, environment: release.environment }), override);
     throwIfInterrupted(polling.signal);
     const pending = await listPendingApprovals(store, release.repository.id);
     const id = await createRun(store, key, {
-      ...(await runSource(store, release, file)),
-      intent,
+      ...(await runSource(store, release, plan, file)),
+      intent: intent === 'forget' || intent === 'move' ? 'prune' : intent,
       options: lineCommand ? optionsForLineCommand(options, lineCommand) : options,
     });
 
@@ -80,9 +93,20 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
     const notes = [...(await supersededNotes(sessions.current().store, id, pending)), ...(await planSourceNotes(outcome.report, release, file, cwd))];
     const earlier = pending.map(({ run }) => run.id);
     await finishSuperseded(sessions, earlier, polling);
+    if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath) notes.push(...otherPlanNotes(known, plan, release, target));
     for (const text of notes) reporter.note(text);
     return { ...outcome, report: withWarnings(outcome.report, warnings) };
   });
+}
+
+/** A destroy without `--plan` covers only the default plan. */
+function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, target: Target): string[] {
+  const where = scopeFlagsOf({ ...release, plan: { name: 'main', path: defaultPlanPath } });
+  return plansWithState(known)
+    .filter(({ name, lines }) => name !== own.name && lines.length > 0)
+    .map(({ name, plan }) =>
+      withFlags(`Plan ${name} keeps its resources. To delete them too: \`lockkeeper destroy${where} --plan ${shellQuote(plan)}\`.`, { ...target }),
+    );
 }
 
 export async function startLocalScan(request: ScanRequest, context: LocalContext): Promise<ScanOutcome> {
@@ -92,8 +116,14 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
   return withResumedState(release, context, async (sessions, polling) => {
     const { store } = sessions.current();
     const slot = store.ids.fresh();
-    const options: RunOptions = { busy: 'fail', scan: { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) } };
-    const id = await createRun(store, slot, { ...(await runSource(store, release, file)), intent: 'drift', options });
+    const known = await findKnownPlans(store, release, { cwd: context.cwd, stateDir: context.target.stateDir });
+    const plan = selectPlan(known, request.plan);
+    const options: RunOptions = {
+      ...(await storePlans(store, known, [plan])),
+      busy: 'fail',
+      scan: { by: 'person', slot, ...(request.line === undefined ? {} : { lines: [request.line] }) },
+    };
+    const id = await createRun(store, slot, { ...(await runSource(store, release, { ...plan, name: holderOf(known, plan) }, file)), intent: 'drift', options });
     const run = await followRun(sessions, id, polling);
     return { run, findings: await readFindings(sessions.current().store, run) };
   });
@@ -102,9 +132,10 @@ export async function startLocalScan(request: ScanRequest, context: LocalContext
 /** Records a manual step as done and resumes its run. @throws LockkeeperError USAGE if no run has asked for that step. */
 export async function confirmManualStep(selector: Selector, line: string, context: LocalContext): Promise<RunOutcome> {
   const release = await resolveRelease(selector, context.environment, context.cwd);
-  const scope = locateScope(release, defaultPlanName).key;
   return withResumedState(release, context, async (sessions, polling) => {
     const { store } = sessions.current();
+    const known = await findKnownPlans(store, release, { cwd: context.cwd, stateDir: context.target.stateDir });
+    const scope = locateScope(release, holderOf(known, selectPlan(known, selector.plan))).key;
     const step = await findStep(store, scope, line);
     if ('done' in step) {
       const how = step.done.how === 'confirmed' ? `confirmed by ${step.done.by ?? 'a user'}` : 'verified';
@@ -138,13 +169,7 @@ function activate(file: PlanFile, release: Release, { redactor, environment }: C
 }
 
 /** Stores the plan file, and returns the fields of a new run that say what to run and where. */
-async function runSource(store: Store, { repository, environment, scope, branch, sha, pullRequest }: Release, file: PlanFile | undefined) {
-  const plan = file ? await storePlanFile(store, file) : { name: defaultPlanName, path: 'release.plan.yaml' };
+async function runSource(store: Store, { repository, environment, scope, branch, sha, pullRequest }: Release, source: PlanSource, file: PlanFile | undefined) {
+  const plan = file ? { ...source, object: await storePlanFile(store, file.bytes) } : source;
   return { repository, plan, environment, scope, commit: sha, branch, ...(pullRequest === undefined ? {} : { pullRequest }) };
-}
-
-async function storePlanFile(store: Store, { path, bytes }: PlanFile): Promise<Run['plan']> {
-  const object = `plans/${sha256(bytes)}.yaml`;
-  await store.objects.put(object, bytes.toString('utf8'), { ifAbsent: true });
-  return { name: defaultPlanName, path, object };
 }

@@ -13,10 +13,12 @@ import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
 import { plannedText } from '../../../../shared/render/text/outcome.ts';
 import { findActiveFreeze } from '../../../../shared/store/freezes/active-freeze.ts';
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
+import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { logEvent } from '../../../../shared/store/runs/run-log.ts';
-import { undoRun } from '../../../../shared/store/runs/undo.ts';
+import { buildUndoRun } from '../../../../shared/store/runs/undo.ts';
 import type { Checkout } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
+import type { Target } from '../../model/input.ts';
 import type { RecoverableSession, Store } from '../../model/session.ts';
 import { runKindOf } from '../../output/approval-list.ts';
 import { listDecidedRuns } from '../../runs/decided-runs.ts';
@@ -24,6 +26,7 @@ import { followRun } from '../../runs/poll-run.ts';
 import { loadRunReport } from '../../runs/run-report.ts';
 import type { Writer } from '../backend.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
+import { currentPlanOf, findKnownPlans, storePlans } from './select-plan.ts';
 import { localPollMs } from './storage.ts';
 
 export const localUser = () => ({ name: userInfo().username, through: 'machine' }) as const;
@@ -41,7 +44,11 @@ export function runAuthor(): Pick<RunOptions, 'localUser'> {
 export const attribution = ({ ids, clock }: Store) => ({ by: localUser(), start: ids.fresh(), at: new Date(clock.now()).toISOString() });
 
 /** Writes directly to the local state. */
-export function createLocalWriter(sessions: RecoverableSession, { repository, folder }: Checkout, { reporter: { note, progress }, signal }: Context): Writer {
+export function createLocalWriter(sessions: RecoverableSession, { repository, folder }: Checkout, context: Context & Pick<Target, 'stateDir'>): Writer {
+  const {
+    reporter: { note, progress },
+    signal,
+  } = context;
   const polling = { progress, signal, everyMs: localPollMs };
   const store = (): Store => sessions.current().store;
   return {
@@ -63,9 +70,13 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
         await cancelRun(store(), run, { name: localUser().name });
         return run.id;
       }
-      const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope(run), note);
-      const options = { busy, ...runAuthor() };
-      return intent === 'undo' ? undoRun(store(), run, { ...options, restore }) : retryRun(store(), { ...run, options: { ...run.options, ...options } });
+      const known = await findKnownPlans(store(), { ...run, folder }, context);
+      const plan = currentPlanOf(known, run);
+      const busy = run.kind === 'plan' ? 'fail' : await chooseBusyPolicy(sessions, runScope({ ...run, plan }), note);
+      const options = { busy, ...runAuthor(), ...(await storePlans(store(), known, run.options.moveTo ? [plan, run.options.moveTo.plan] : [plan])) };
+      if (intent === 'retry') return retryRun(store(), { ...run, plan, options: { ...run.options, ...options } });
+      const undo = buildUndoRun({ ...run, plan }, { restore });
+      return createRun(store(), store().ids.fresh(), { ...undo, options: { ...undo.options, ...options } });
     },
     async withdraw(digest) {
       const run = await withdrawDecisionByDigest(store(), repository.id, digest, localUser());

@@ -3,7 +3,7 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
 import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
-import { findPlanName } from '../../checkout/plan-name.ts';
+import { committedPolicies, planReference } from '../../checkout/plan-name.ts';
 import { assertPushed, pathInRepository } from '../../checkout/pushed.ts';
 import type { Release } from '../../checkout/release.ts';
 import { locateScope, resolveRelease, resolveScope } from '../../checkout/release.ts';
@@ -22,6 +22,7 @@ import { decideThroughApi, sendWithdrawal, waitAfterDecision } from './decisions
 import { identifyApprover, identifyCaller, identifyUser } from './identity.ts';
 import type { Installation } from './installation.ts';
 import { findRepository, openInstallation, remoteSession, waitForRemoteRun } from './installation.ts';
+import { findLedgerName } from './ledger-name.ts';
 
 /** Each poll is a billed AWS request. */
 const pollIntervalMs = 500;
@@ -54,8 +55,12 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         const place = await resolveScope(selector, environment, cwd);
         // Use the default branch that GitHub reported: the checkout may have another.
         const scope = scopeName({ pullRequest: place.pullRequest, branch: place.branch ?? '', defaultBranch: repository.defaultBranch });
-        return use({ store, repository }, locateScope({ ...place, repository, scope }, await findPlanName(remote.root, cwd, selector.plan)));
+        const listed = (await committedPolicies(remote.root)).flatMap(({ plans }) => plans);
+        const address = { repository: repository.id, environment: place.environment, scope };
+        const plan = await findLedgerName(store, address, listed, planReference(remote.root, cwd, selector.plan));
+        return use({ store, repository }, locateScope({ ...place, repository, scope }, plan));
       }),
+    plansInScope: async () => [],
     write: (purpose, use) =>
       call(async () => {
         const { remote, person } = await (purpose === 'decide' ? identifyApprover : identifyUser)(name, context);
@@ -63,11 +68,13 @@ export function createRemoteBackend(name: string, context: Context): Backend {
       }),
     run: (request) =>
       call(async () => {
-        const { intent, options, lineCommand } = request;
+        const { intent, options, lineCommand, to, as } = request;
         const { pullRequest, ...release } = await resolveRelease(request, environment, cwd);
         const { remote } = await (intent === 'plan' ? identifyCaller : identifyUser)(name, context);
         const source = {
-          ...requestFields(remote, release, pathInRepository(remote.root, cwd, request.plan)),
+          ...requestFields(remote, release, planReference(remote.root, cwd, request.plan)),
+          ...(to === undefined ? {} : { to: planReference(remote.root, cwd, to) }),
+          ...(as === undefined ? {} : { as }),
           ...(pullRequest === undefined ? {} : { pullRequest }),
         };
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);

@@ -2,10 +2,11 @@ import { registry } from '../../../../shared/adapters/registry.ts';
 import { quoted } from '../../../../shared/errors/quoted.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
 import type { StackLine } from '../../../../shared/model/op/kinds.ts';
+import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { resolveParams } from '../../../../shared/plan/resolve.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { activeLines, type PlanFile, readPlanFile } from '../../checkout/plan-file.ts';
-import { defaultPlanName } from '../../checkout/plan-name.ts';
+import { defaultPlanName, isFile } from '../../checkout/plan-name.ts';
 import { releaseContext, resolveRelease } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
 import type { DriftInput } from '../../model/input.ts';
@@ -22,6 +23,8 @@ export interface FoundStack {
 /** Whether `--member` names a stack line in the local plan file. @throws LockkeeperError if the plan file is invalid. */
 export function isStackLine({ member, stack, plan }: Pick<DriftInput, 'member' | 'stack' | 'plan'>, { cwd }: Pick<Context, 'cwd'>): boolean {
   if (member === undefined || member === defaultPlanName || stack !== undefined) return false;
+  // Without a default plan file, the member can only be another plan.
+  if (plan === defaultPlanPath && !isFile(cwd, plan)) return false;
   return readPlanFile(cwd, plan).plan.lines.some(({ id, adapter, op }) => id === member && registry.find(adapter, op)?.stack !== undefined);
 }
 

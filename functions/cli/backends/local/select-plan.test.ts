@@ -1,0 +1,86 @@
+import { expect, it } from 'vitest';
+import { localProject, planOf, policyOf } from './project.fixture.ts';
+
+const [shop, billing] = ['shop/release.plan.yaml', 'billing/release.plan.yaml'];
+const monorepo = { 'lockkeeper.yaml': policyOf({ shop, billing }), [shop]: planOf('cart'), [billing]: planOf('invoice') };
+
+async function applied(files: Parameters<typeof localProject>[0], ...plans: string[]) {
+  const project = await localProject(files);
+  for (const plan of plans) expect((await project.run(`apply --plan ${plan}`)).exit).toBe(0);
+  return project;
+}
+
+it('keeps a ledger for each listed plan, selected by file or name', async () => {
+  const { run, live, managed } = await applied(monorepo, shop, `./${billing}`);
+  expect([await managed(`--plan ${shop}`), await managed('--plan billing'), (await managed()).sort()]).toEqual([['cart'], ['invoice'], ['cart', 'invoice']]);
+  expect((await run('drift --member billing')).exit).toBe(0);
+  await expect(run('destroy --plan shpo')).rejects.toMatchObject({ problem: { code: 'PLAN_MISSING' } });
+  expect((await run('destroy --plan billing')).report?.plan).toEqual({ name: 'billing', path: billing });
+  expect(live()).toEqual(['cart']);
+});
+
+it('destroys every plan without --plan if there is no default plan', async () => {
+  const { run, live } = await applied(monorepo, shop, billing);
+  await expect(run('forget --all')).rejects.toMatchObject({ problem: { code: 'USAGE' } });
+  await expect(run('destroy --plan release.plan.yaml')).rejects.toMatchObject({ problem: { code: 'PLAN_MISSING' } });
+  expect(await run('destroy')).toMatchObject({ exit: 0, document: { receipt: { kind: 'destroy' }, plans: [{ plan: billing }, { plan: shop }] } });
+  expect([live(), (await run('destroy')).exit]).toEqual([[], 0]);
+});
+
+it('does not let files that no policy lists prune or destroy each other', async () => {
+  const { run, live, notes } = await applied({ 'a.yaml': planOf('a'), 'b.yaml': planOf('b'), 'release.plan.yaml': planOf() }, 'a.yaml', 'b.yaml');
+  expect((await run('prune --all --plan b.yaml')).report?.plan.name).toBe('b.yaml');
+  expect(live()).toEqual(['a', 'b']);
+  expect((await run('destroy --plan a.yaml')).report?.plan.name).toBe('main');
+  await run('destroy');
+  expect([live(), notes.at(-1)]).toEqual([['b'], expect.stringContaining('`lockkeeper destroy --pr 3 --plan b.yaml`')]);
+});
+
+it('separates projects that share a state folder', async () => {
+  const { run, live } = await localProject({ [shop]: planOf('cart'), [billing]: planOf('invoice') });
+  for (const folder of ['shop', 'billing']) await run('apply --state-dir ../state', folder);
+  await run('destroy --state-dir ../state', 'shop');
+  expect(live()).toEqual(['invoice']);
+});
+
+it('keeps the ledger of an unlisted file that was renamed', async () => {
+  const { run, live, write } = await applied({ 'a.yaml': planOf('a') }, 'a.yaml');
+  write({ 'a.yaml': null, 'b.yaml': planOf('a') });
+  expect((await run('apply --plan b.yaml')).report).toMatchObject({ plan: { name: 'main' }, managed: 1 });
+  await run('destroy');
+  expect(live()).toEqual([]);
+});
+
+it('takes names from the default branch, and from the working tree for other files', async () => {
+  const { run, git, write } = await localProject(monorepo);
+  git('switch', '--quiet', '--create', 'topic');
+  write({ 'lockkeeper.yaml': policyOf({ store: shop, search: 'search.yaml' }), 'search.yaml': planOf('index') });
+  const names = [];
+  for (const plan of [shop, billing, 'search.yaml']) names.push((await run(`plan --plan ${plan}`)).report?.plan.name);
+  expect(names).toEqual(['shop', 'billing', 'search']);
+});
+
+it('never selects another ledger because the policy is invalid', async () => {
+  const { run, commit, live } = await applied(monorepo, shop, billing);
+  commit({ 'lockkeeper.yaml': policyOf({ shop, billing }, { unknown: true }) });
+  expect((await run('prune --plan shop')).report?.plan.name).toBe('shop');
+  commit({ 'lockkeeper.yaml': 'plans: [', 'new.yaml': planOf() });
+  await expect(run('destroy --plan new.yaml')).rejects.toMatchObject({ problem: { code: 'POLICY_INVALID' } });
+  await run(`destroy --plan ${shop}`);
+  expect(live()).toEqual(['invoice']);
+});
+
+it('selects a plan that left the policy by its name or last path', async () => {
+  const { run, commit, live, managed } = await applied(monorepo, shop, billing);
+  commit({ 'lockkeeper.yaml': policyOf({ shop }), [billing]: null });
+  expect([await managed('--plan billing'), await managed(`--plan ${billing}`)]).toEqual([['invoice'], ['invoice']]);
+  expect((await run('destroy --plan billing')).report?.plan).toEqual({ name: 'billing', path: billing });
+  expect(live()).toEqual(['cart']);
+});
+
+it('reads the state that a file had before the policy named it', async () => {
+  const { run, commit, managed } = await applied({ [shop]: planOf('cart'), [billing]: planOf('invoice') }, shop);
+  commit({ 'lockkeeper.yaml': policyOf({ shop, billing }) });
+  expect([await managed(`--plan ${shop}`), await managed(`--plan ${billing}`)]).toEqual([['cart'], []]);
+  expect((await run(`receipt --plan ${shop}`)).document).toMatchObject({ receipt: { plan: { name: 'main' } } });
+});

@@ -1,0 +1,20 @@
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
+import { quoted } from '../../../../shared/errors/quoted.ts';
+import { formerPlan, listedPlan, storedPlans } from '../../../../shared/intake/requests/stored-plans.ts';
+import type { PlanSource } from '../../../../shared/model/run/run.ts';
+import { headKey, type ScopeAddress, scopeKey } from '../../../../shared/table/keys.ts';
+import { defaultPlanName, isPlanName } from '../../checkout/plan-name.ts';
+import type { Store } from '../../model/session.ts';
+
+/**
+ * The name under which a plan's state is stored, for commands that only read. A renamed plan keeps its former name until it is applied.
+ * @throws LockkeeperError PLAN_MISSING for an unknown name.
+ */
+export async function findLedgerName(store: Store, place: Omit<ScopeAddress, 'plan'>, listed: readonly PlanSource[], nameOrPath: string): Promise<string> {
+  const plan = listedPlan(listed, nameOrPath);
+  if (plan && (await store.table.get(headKey(scopeKey({ ...place, plan: plan.name }))))) return plan.name;
+  const found = formerPlan(listed, await storedPlans(store, place), plan?.path ?? nameOrPath) ?? plan;
+  if (found || nameOrPath === defaultPlanName || !isPlanName(nameOrPath)) return found?.name ?? defaultPlanName;
+  const message = `Plan ${quoted(nameOrPath)} is not in lockkeeper.yaml and has no state in this scope.`;
+  throw new LockkeeperError({ code: 'PLAN_MISSING', message, hint: 'Pass the file or name of a plan to --plan.' });
+}

@@ -1,0 +1,73 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { Problem } from '../../../shared/errors/error.ts';
+import type { PlanSource } from '../../../shared/model/run/run.ts';
+import { defaultPlanPath } from '../../../shared/plan/plan-path.ts';
+import { defaultTip } from '../../../shared/platform/git/default-tip.ts';
+import { gitIn } from '../../../shared/platform/git/git.ts';
+import { policyFile, policyPath } from '../../../shared/policy/policy-file.ts';
+import { readPolicy } from '../../../shared/policy/read.ts';
+import { readYaml } from '../../../shared/yaml/read.ts';
+import { git } from './git.ts';
+import { defaultPlanName } from './plan-name.ts';
+import type { Checkout } from './release.ts';
+
+/** The plans that a checkout's policy lists, with paths from the repository root. Empty if it has only the default plan. */
+export interface ListedPlans {
+  readonly plans: readonly PlanSource[];
+  /** Set if a copy of the policy is too broken to tell its plans, so that `plans` may be incomplete. */
+  readonly problem?: Problem;
+}
+
+/**
+ * The default branch names the files that it lists, as on an installation, so an unmerged rename moves no state. The working tree names the
+ * other files. If it gives one of them a name that is still in use, its list replaces the default branch's.
+ */
+export async function listedPlans({ folder, repository }: Checkout): Promise<ListedPlans> {
+  // The run reports a missing default branch.
+  const tip = await defaultTip(gitIn(folder), repository.defaultBranch).catch(() => undefined);
+  const merged = plansIn(await policyAt(folder, tip));
+  const edited = plansIn(policyInWorkingTree(folder));
+  const proposed = edited.problem ? plansIn(await policyAt(folder, 'HEAD')).plans : edited.plans;
+  const problem = merged.problem ?? edited.problem;
+  return { plans: combine(merged.plans, proposed), ...(problem && { problem }) };
+}
+
+function combine(merged: readonly PlanSource[], proposed: readonly PlanSource[]): readonly PlanSource[] {
+  const added = proposed.filter(({ path }) => !merged.some((plan) => plan.path === path));
+  const displaced = merged.filter(({ name }) => added.some((plan) => plan.name === name));
+  if (displaced.some(({ path }) => proposed.some((plan) => plan.path === path))) return proposed;
+  return [...merged.filter((plan) => !displaced.includes(plan)), ...added];
+}
+
+async function policyAt(folder: string, commit: string | undefined): Promise<string | undefined> {
+  const shown = commit === undefined ? undefined : await git(folder, 'show', `${commit}:${policyPath}`);
+  return shown?.ok ? shown.text : undefined;
+}
+
+function policyInWorkingTree(folder: string): Buffer | undefined {
+  try {
+    return readFileSync(join(folder, policyPath));
+  } catch {
+    return undefined;
+  }
+}
+
+function plansIn(text: string | Buffer | undefined): ListedPlans {
+  if (text === undefined) return { plans: [] };
+  const { policy, problems } = readPolicy(text, policyPath, { leastLeaseMs: 0 });
+  const plans = policy?.plans ?? plansOfInvalidPolicy(text, problems);
+  if (!plans) return { plans: [], problem: problems[0] as Problem };
+  const isDefault = plans.every(({ name, path }) => name === defaultPlanName && path === defaultPlanPath);
+  return { plans: isDefault ? [] : plans.map(({ name, path }) => ({ name, path })) };
+}
+
+const planList = z.object({ plans: z.array(z.object({ name: z.string(), path: z.string() })) });
+
+/** An error elsewhere in the policy must not stop the removal of a preview. */
+function plansOfInvalidPolicy(text: string | Buffer, problems: readonly Problem[]): readonly PlanSource[] | undefined {
+  const read = readYaml(text, policyPath, policyFile, () => 'parsed');
+  if ('problems' in read || read.tree.problems.length > 0 || problems.some(({ message }) => /\bplans\b/.test(message))) return undefined;
+  return planList.safeParse(read.tree.value).data?.plans ?? [];
+}

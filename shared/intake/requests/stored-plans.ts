@@ -1,0 +1,84 @@
+import { problemOf } from '../../errors/error.ts';
+import { isOrphan } from '../../model/ledger/entry.ts';
+import type { PlanSource } from '../../model/run/run.ts';
+import { planSpellings, planWithPath } from '../../plan/plan-path.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { latestKey, tryParseReceipt } from '../../store/receipts/chain.ts';
+import { type ScopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+
+/** A plan that has state in a scope, whether or not the policy still lists it. */
+export interface StoredPlan {
+  readonly name: string;
+  /** The files that were applied under this name, newest first. Only a local ledger has had several at once. */
+  readonly paths: readonly string[];
+  /** The lines that have resources. */
+  readonly lines: readonly string[];
+  /** It has resources or open runs, or its ledger cannot be read. */
+  readonly active: boolean;
+}
+
+type StatePorts = Pick<Ports, 'table' | 'objects'>;
+
+/** Damaged state is listed too, so that `recover` can select it. */
+export async function storedPlans(ports: StatePorts, { repository, environment, scope }: Omit<ScopeAddress, 'plan'>): Promise<StoredPlan[]> {
+  const heads = await ports.table.list({ index: 'repo', partition: repository, prefix: `scope#${scope}#` });
+  const found = heads.flatMap((head) => {
+    const address = head['address'] as ScopeAddress | undefined;
+    return address?.environment === environment && address.scope === scope ? [describe(ports, address, head['openRuns'] !== undefined)] : [];
+  });
+  return Promise.all(found);
+}
+
+async function describe(ports: StatePorts, address: ScopeAddress, hasOpenRuns: boolean): Promise<StoredPlan> {
+  const ledger = await readLedger(ports.table, scopeKey(address)).catch((error: unknown) => {
+    if (!['RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problemOf(error).code)) throw error;
+    return undefined;
+  });
+  const lines = (ledger ?? []).filter(({ entries }) => entries.length > 0).map(({ line }) => line);
+  // Files that share a ledger orphan each other's resources.
+  const mayBeShared = ledger?.some(({ entries }) => entries.some(isOrphan)) === true;
+  return { name: address.plan, paths: await appliedPaths(ports, address, mayBeShared), lines, active: !ledger || lines.length > 0 || hasOpenRuns };
+}
+
+const maxReceiptsRead = 50;
+
+/** Reads only the receipts of applies: older versions gave other local runs the default path. */
+async function appliedPaths({ objects }: StatePorts, address: ScopeAddress, all: boolean): Promise<string[]> {
+  const key = latestKey(scopePath(address));
+  const paths = new Set<string>();
+  for (const { version } of (await objects.versions(key)).slice(0, maxReceiptsRead)) {
+    const receipt = tryParseReceipt((await objects.get(key, version))?.body ?? '');
+    if (receipt?.kind === 'apply' && receipt.plan?.name === address.plan) paths.add(receipt.plan.path);
+    if (paths.size > 0 && !all) break;
+  }
+  return [...paths];
+}
+
+/** Whether two paths name the same plan file, in either spelling. */
+export const isSameFile = (one: string, other: string): boolean => planSpellings(one).includes(other) || planSpellings(other).includes(one);
+
+/** The plan that last applied a file, else one that applied it earlier. Plans that still have resources come first. */
+export function planThatApplied(stored: readonly StoredPlan[], path: string): StoredPlan | undefined {
+  const rank = ({ paths, active }: StoredPlan): number => (active ? 0 : maxReceiptsRead) + paths.findIndex((one) => isSameFile(one, path));
+  return stored.filter(({ paths }) => paths.some((one) => isSameFile(one, path))).sort((a, b) => rank(a) - rank(b))[0];
+}
+
+/**
+ * Finds a plan that left the policy, by its name or last path. Suggested commands repeat the returned path, so it is the plan's name if the
+ * last path now selects another plan.
+ */
+export function formerPlan(listed: readonly PlanSource[], stored: readonly StoredPlan[], nameOrPath: string): PlanSource | undefined {
+  const former = stored.filter(({ name }) => !listed.some((plan) => plan.name === name));
+  const found = former.find(({ name }) => name === nameOrPath) ?? planThatApplied(former, nameOrPath);
+  if (!found) return undefined;
+  const [path = found.name] = found.paths;
+  const isOwnPath = !planWithPath(listed, path) && planThatApplied(former, path) === found;
+  return { name: found.name, path: isOwnPath ? path : found.name };
+}
+
+/** Finds a listed plan by its path or name. */
+export function listedPlan(listed: readonly PlanSource[], nameOrPath: string): PlanSource | undefined {
+  const found = planWithPath(listed, nameOrPath) ?? listed.find(({ name }) => name === nameOrPath);
+  return found && { name: found.name, path: found.path };
+}
