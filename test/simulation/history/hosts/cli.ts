@@ -1,0 +1,150 @@
+/**
+ * The CLI's commands in this process, with the local backend, real git and whatever tools are on the path. Both repositories use one state
+ * folder. In place of webhooks, CI jobs bring a branch's scopes up to date, one job at a time.
+ */
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fakeVariables } from '../../../../functions/cli/backends/local/fake-cloud.ts';
+import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
+import type { CommandName } from '../../../../functions/cli/command-table.ts';
+import { execute } from '../../../../functions/cli/execute.ts';
+import type { Invocation } from '../../../../functions/cli/model/input.ts';
+import type { CommandResult } from '../../../../functions/cli/model/result.ts';
+import { startSim } from '../../../../infra/simulator/sim.ts';
+import { problemOf } from '../../../../shared/errors/error.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import { painter } from '../../../../shared/render/terminal/paint.ts';
+import { type Branch, environmentsOf, isLive, plansOf, type Repository } from '../model/repository.ts';
+import { type Checkout, createCheckout } from './checkout.ts';
+import type { Actor, Host, Resource, Resources, Watcher } from './host.ts';
+import { prepareProviders, providerResources } from './resources.ts';
+
+interface Job {
+  readonly repository: Repository;
+  readonly branch: Branch;
+}
+
+export async function openCli(repositories: readonly Repository[], watcher: Watcher): Promise<Host> {
+  const root = mkdtempSync(join(tmpdir(), 'lockkeeper-history-'));
+  const states = join(root, 'states');
+  const sim = await startSim();
+  prepareProviders(sim.control);
+  const checkouts = new Map(repositories.map((one) => [one, createCheckout(root, one, { folder: join(states, one.name) })]));
+  const environment = { PATH: process.env['PATH'], ...fakeVariables(sim) };
+  const resources = (): Resources => new Map([...providerResources(sim.state()), ...stateResources(states)]);
+  const [waiting, done]: [Job[], Job[]] = [[], []];
+  /** By run id, so that an approval or a retry acts as the command that it continues. */
+  const actors = new Map<string, Actor>();
+
+  function actorOf(repository: Repository, branch: Branch, typed: Invocation, report: RunReport): Actor {
+    const earlier = actors.get(report.run) ?? [...actors].find(([id]) => typed.run !== undefined && id.startsWith(typed.run))?.[1];
+    const writing = report.status === 'complete' || (report.status === 'failed' && report.lines.length > 0);
+    if (earlier) return { ...earlier, run: report.run, writing, ...(typed.command === 'undo' && { does: 'undo' }) };
+    return {
+      run: report.run,
+      repository,
+      environment: report.environment,
+      scope: report.scope,
+      plan: repository.main.tip.tree.find(({ path }) => path === typed.plan)?.name ?? report.plan.name,
+      does: purposeOf(typed, branch),
+      only: typed.line,
+      recreates: typed.command === 'recreate' ? [typed.line ?? ''] : (typed.recreate ?? []),
+      adopts: typed.command === 'adopt',
+      writing,
+    };
+  }
+
+  function run(cwd: string, typed: Invocation): Promise<CommandResult> {
+    const reporter = { note: () => undefined, progress: { show: () => undefined, clear: () => undefined } };
+    const context = { cwd, environment, reporter, redactor: createRedactor(), signal: new AbortController().signal, log: () => undefined, version: 'history' };
+    return execute(typed.command as CommandName, typed as never, context);
+  }
+
+  async function command(repository: Repository, branch: Branch, words: readonly string[]): Promise<void> {
+    const checkout = checkouts.get(repository) as Checkout;
+    checkout.switchTo(branch);
+    let typed: Invocation;
+    let result: CommandResult;
+    try {
+      const parsed = parseCommandLine([...words, ...(words.includes('--state-dir') ? [] : ['--state-dir', join(root, 'state')])], 'history');
+      typed = (parsed as { invocation: Invocation }).invocation;
+      result = await run(checkout.folder, typed);
+    } catch (error) {
+      watcher.worked(undefined, resources());
+      return watcher.refused(problemOf(error));
+    }
+    const { report } = result;
+    const actor = report && actorOf(repository, branch, typed, report);
+    watcher.worked(actor, resources());
+    if (!actor) return;
+    actors.set(actor.run, actor);
+    watcher.reported({
+      actor,
+      commit: checkout.commitOf(report.commit),
+      report,
+      text: () => result.text({ paint: painter(false), colour: false, width: 1000 }),
+    });
+  }
+
+  /** Applies each plan of a live branch, and destroys each plan of another. */
+  async function runJob({ repository, branch }: Job): Promise<void> {
+    const pull = branch.pullRequest === undefined ? [] : [['--pr', String(branch.pullRequest)]];
+    const scopes = isLive(branch) ? [pull[0] ?? []] : [...pull, ...(branch.state === 'deleted' ? [['--branch', branch.name]] : [])];
+    for (const environment of environmentsOf(repository, branch))
+      for (const { path } of isLive(branch) ? plansOf(repository, branch) : repository.main.tip.tree)
+        for (const scope of scopes) await command(repository, branch, [isLive(branch) ? 'apply' : 'destroy', '--env', environment, ...scope, '--plan', path]);
+  }
+
+  return {
+    resources,
+    command,
+    publish(repository, { event, branch }) {
+      if (event === 'moved') checkouts.get(repository)?.push(branch);
+      if (branch.state !== 'draft' && !waiting.some((job) => job.branch === branch)) waiting.push({ repository, branch });
+    },
+    async work(count, random) {
+      // A job does the work of several deliveries.
+      for (let left = Math.floor(count / 3); left > 0 && waiting.length > 0; left -= 1) {
+        const [job] = waiting.splice(random?.below(waiting.length) ?? 0, 1) as [Job];
+        done.push(job);
+        await runJob(job);
+      }
+    },
+    redeliver(pick) {
+      const job = done[pick % done.length];
+      if (job) waiting.push(job);
+    },
+    async night() {
+      for (const repository of repositories) for (const branch of repository.branches) if (!isLive(branch)) waiting.push({ repository, branch });
+    },
+    async close() {
+      await sim.stop();
+      rmSync(root, { recursive: true, force: true });
+    },
+  };
+}
+
+function purposeOf({ command, line, all }: Invocation, branch: Branch): Actor['does'] {
+  if (command === 'destroy') return isLive(branch) ? 'destroy' : 'close';
+  if (command === 'prune' || command === 'forget' || command === 'move') return line !== undefined || all ? command : 'read';
+  return 'apply';
+}
+
+interface State {
+  readonly resources?: readonly {
+    readonly name: string;
+    readonly instances: readonly { readonly attributes: { readonly id: string; readonly input: { readonly value: string } } }[];
+  }[];
+}
+
+/** A `terraform_data` resource exists only in its state. */
+function stateResources(folder: string): [string, Resource][] {
+  return globSync('*/*/*/terraform.tfstate', { cwd: folder }).flatMap((file) => {
+    const { resources = [] } = JSON.parse(readFileSync(join(folder, file), 'utf8') || '{}') as State;
+    return resources.flatMap(({ name, instances }) =>
+      instances.map(({ attributes: { id, input } }): [string, Resource] => [`root ${dirname(file)} ${name}`, { id, value: input.value }]),
+    );
+  });
+}

@@ -1,0 +1,53 @@
+/** Makes the in-memory infrastructure tool read its root: the state that the backend names, `prevent_destroy` and a missing module. */
+import { stackKey } from '../../../../shared/engine/stacks/effects.ts';
+import { readTar } from '../../../../shared/iac/checkout/tar-file.ts';
+import { decryptObject } from '../../../../shared/iac/jobs/encrypted-object.ts';
+import type { ToolOutcome, ToolWork } from '../../../../shared/model/iac/tool-work.ts';
+import type { Harness } from '../../../support/harness/harness.ts';
+import { type FakeState, fakeStacks, toolFailed } from '../../../support/ports/fake-stacks.ts';
+import { repositoryNames } from '../model/repository.ts';
+import type { Resource } from './host.ts';
+
+export const stateFolder = '/states';
+
+/** Returns a function that lists the resources of all states. */
+export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'runner'>): () => [string, Resource][] {
+  const stacks = fakeStacks(bucket, runner);
+  const states = new Map<string, FakeState>();
+  const ids = new Map<string, string>();
+  let created = 0;
+
+  function stateNamed(name: string): FakeState {
+    const state = states.get(name) ?? { ...stacks.state(`new ${name}`), lineage: `lineage of ${name}` };
+    states.set(name, state);
+    return state;
+  }
+
+  for (const repository of repositoryNames) {
+    const legacy = stateNamed(`${repository}/legacy/default`);
+    for (const things of [legacy.live, legacy.recorded]) things.set('thing.legacy', 'one');
+    legacy.serial = 1;
+  }
+
+  const failed = (cause: Parameters<typeof toolFailed>[0]): ToolOutcome => ({ format: 1, words: '', ...toolFailed(cause) });
+
+  stacks.instead = (work: ToolWork) => {
+    const { files } = readTar(decryptObject(bucket.bodies(work.source.object).at(-1) ?? '', work.source));
+    const root = files.find(({ path }) => path === `${work.root.path}/main.tf`);
+    if (!root) return failed('source-unusable');
+    const code = Buffer.from(root.body).toString();
+    if (code.includes('../missing')) return failed('init-failed');
+    const state = stateNamed(`${/workspace_dir = "\/states\/(.*)"/.exec(code)?.[1]}/${work.root.stack ?? 'default'}`);
+    const guarded = /"terraform_data" "(\w+)"[^}]*prevent_destroy = true/.exec(code)?.[1];
+    if (work.destroys && state.recorded.has(`thing.${guarded}`)) return failed('plan-failed');
+    stacks.states.set(stackKey(work.root), state);
+    return undefined;
+  };
+
+  return () => {
+    const live = [...states].flatMap(([name, state]) => [...state.live].map(([address, value]) => ({ key: `root ${name} ${address.slice(6)}`, value })));
+    for (const key of ids.keys()) if (!live.some((one) => one.key === key)) ids.delete(key);
+    for (const { key } of live) if (!ids.has(key)) ids.set(key, `thing-${++created}`);
+    return live.map(({ key, value }) => [key, { id: ids.get(key) ?? '', value }]);
+  };
+}

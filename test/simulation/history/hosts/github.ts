@@ -1,0 +1,31 @@
+/** The real GitHub client on the simulator. Asking it the same question many times would take a third of a history's time. */
+import { githubCodeHost } from '../../../../shared/platform/github/code-host.ts';
+import type { Clock } from '../../../../shared/ports/clock.ts';
+import type { CodeHost } from '../../../../shared/ports/code-host.ts';
+import { fakeCodeHost } from '../../../support/ports/fake-code-host.ts';
+import type { DirectCloud } from './direct-cloud.ts';
+
+export interface CachedGitHub {
+  readonly codeHost: CodeHost;
+  /** Forgets the answers that a change to a repository can outdate. */
+  changed(): void;
+}
+
+/** A commit's content never changes. */
+const lasting = new Set(['file', 'archive', 'permission', 'isPerson', 'repository']);
+
+/** Comments and checks stay in memory. */
+export function cachedGitHub({ cloud, fetch, deadline }: DirectCloud, clock: Clock): CachedGitHub {
+  const real = githubCodeHost({ baseUrl: cloud.urls.github, credentials: { token: 'token' }, clock, fetch, deadline });
+  const [kept, current] = [new Map<string, unknown>(), new Map<string, unknown>()];
+  const cached = (name: string, ask: (...given: unknown[]) => unknown) => {
+    const answers = lasting.has(name) ? kept : current;
+    return (...given: unknown[]): unknown => {
+      const question = JSON.stringify([name, given]);
+      if (!answers.has(question)) answers.set(question, ask(...given));
+      return answers.get(question);
+    };
+  };
+  const reads = Object.entries(real).flatMap(([name, ask]) => (typeof ask === 'function' ? [[name, cached(name, ask)]] : []));
+  return { codeHost: { ...fakeCodeHost(clock.now).host, ...Object.fromEntries(reads) }, changed: () => current.clear() };
+}

@@ -1,0 +1,65 @@
+/** What the player needs from a place where Lockkeeper runs, and what it learns from there. */
+import type { Problem } from '../../../../shared/errors/error.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import type { Random } from '../../interleaving/random.ts';
+import type { RepositoryEvent } from '../model/moves.ts';
+import type { Branch, Commit, Repository } from '../model/repository.ts';
+
+/** A live resource. Deleting and recreating it changes `id`. */
+export interface Resource {
+  readonly id: string;
+  readonly value: string;
+}
+
+export type Resources = ReadonlyMap<string, Resource>;
+
+/** The run at work, and what was asked of it. */
+export interface Actor {
+  readonly run: string;
+  readonly repository: Repository;
+  readonly environment: string;
+  readonly scope: string;
+  readonly plan: string;
+  /** `close` is the removal of a closed pull request or deleted branch; `destroy` is the command. */
+  readonly does: 'apply' | 'close' | 'destroy' | 'prune' | 'undo' | 'forget' | 'move' | 'read';
+  /** The line that a `forget` is limited to. */
+  readonly only?: string | undefined;
+  readonly recreates: readonly string[];
+  readonly adopts: boolean;
+  /** It has passed its checks and its approval. */
+  readonly writing: boolean;
+}
+
+export interface Result {
+  readonly actor: Actor;
+  readonly commit: Commit | undefined;
+  readonly report: RunReport;
+  /** What the CLI prints for it. */
+  text(): string;
+}
+
+export interface Watcher {
+  /** Called after each piece of work, with the resources as they are then. */
+  worked(actor: Actor | undefined, resources: Resources): void;
+  /** A run has ended or paused. */
+  reported(result: Result): void;
+  /** A command ended without a run, or a function logged an error. */
+  refused(problem: Pick<Problem, 'code' | 'message'>): void;
+}
+
+export interface Host {
+  resources(): Resources;
+  /** Makes the change at the code host. Its webhook or CI job waits for `work`. */
+  publish(repository: Repository, event: RepositoryEvent): void;
+  /** Runs a command line, without the program's name, in a checkout of the branch. */
+  command(repository: Repository, branch: Branch, words: readonly string[], user: 'kim' | 'robin'): Promise<void>;
+  /** Delivers up to `count` webhooks, messages or jobs: in order, or shuffled. */
+  work(count: number, random: Random | undefined): Promise<void>;
+  /** Queues an earlier webhook or job again. */
+  redeliver(pick: number): void;
+  /** Queues the clean-up of closed pull requests and deleted branches. */
+  night(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export type OpenHost = (repositories: readonly Repository[], watcher: Watcher) => Promise<Host>;

@@ -1,0 +1,264 @@
+/** An installation: the deployed handlers, adapters and GitHub client on in-memory stores and the provider simulator. */
+import { createHash } from 'node:crypto';
+import type { APIGatewayProxyEventV2 } from 'aws-lambda';
+import { runResult } from '../../../../functions/cli/output/run-result.ts';
+import { apiUrls } from '../../../../infra/simulator/api-urls.ts';
+import { controlOf } from '../../../../infra/simulator/control/control.ts';
+import { deliveryHeaders } from '../../../../infra/simulator/github/deliver.ts';
+import type { Repository as HostedRepository } from '../../../../infra/simulator/github/state.ts';
+import type { Webhook } from '../../../../infra/simulator/github/webhook.ts';
+import { opBinder } from '../../../../shared/adapters/bind.ts';
+import { registry } from '../../../../shared/adapters/registry.ts';
+import { type Problem, problemOf } from '../../../../shared/errors/error.ts';
+import type { RunReport } from '../../../../shared/model/run/report.ts';
+import type { Run, RunOptions } from '../../../../shared/model/run/run.ts';
+import { painter } from '../../../../shared/render/terminal/paint.ts';
+import type { Ports, Timing } from '../../../../shared/runtime/ports.ts';
+import { commandKey } from '../../../../shared/table/keys.ts';
+import { stackAs } from '../../../support/harness/cli-api.ts';
+import { handlersOf, webhookSecret } from '../../../support/harness/handlers.ts';
+import { createHarness, type Harness } from '../../../support/harness/harness.ts';
+import { createPoller } from '../../../support/harness/poller.ts';
+import { manualClock } from '../../../support/ports/manual-clock.ts';
+import type { ReceivedMessage } from '../../../support/ports/redelivery.ts';
+import type { Random } from '../../interleaving/random.ts';
+import type { RepositoryEvent } from '../model/moves.ts';
+import type { Commit, Repository } from '../model/repository.ts';
+import { filesOf, principalOf } from '../model/tree.ts';
+import { directCloud } from './direct-cloud.ts';
+import { installFakeTool, stateFolder } from './fake-tool.ts';
+import { cachedGitHub } from './github.ts';
+import type { Actor, Host, Resources, Watcher } from './host.ts';
+import { sendCommandLine } from './remote-command.ts';
+import { prepareProviders, providerResources } from './resources.ts';
+
+const timing: Timing = { leaseTtl: 900_000, skew: 30_000, functionTimeout: 100_000, storeTimeout: 5_000, httpTimeout: 30_000 };
+
+/** Turns a livelock into a failure. */
+const maxDeliveries = 5_000;
+
+interface Delivery {
+  readonly hook: Webhook;
+  readonly id: string;
+}
+
+export async function openInstallation(repositories: readonly Repository[], watcher: Watcher): Promise<Host> {
+  const clock = manualClock(Date.UTC(2026, 1, 2, 8));
+  const direct = directCloud(clock.now);
+  const { cloud, fetch, deadline } = direct;
+  const control = controlOf(cloud);
+  const github = cachedGitHub(direct, clock);
+  const harness: Harness = createHarness('deployed', { clock, timing, registry, overridePorts });
+  const { memory, queues, bucket } = harness;
+  const handlers = handlersOf(harness, { allows: () => true });
+  const poller = createPoller(queues, clock, handlers.jobs, (6 * timing.functionTimeout) / 1000);
+  const stackResources = installFakeTool(harness);
+  const resources = (): Resources => new Map([...providerResources(cloud.world), ...stackResources()]);
+  const shas = new Map<Commit, string>();
+  const commits = new Map<string, Commit>();
+  const [waiting, delivered]: [Delivery[], Delivery[]] = [[], []];
+  const commands = new Set<string>();
+  const reported = new Map<string, string>();
+  let [seenWrites, seenLogs, hooks] = [0, 0, 0];
+  let shuffle: Random | undefined;
+  let interrupted = false;
+
+  function overridePorts({ redactor }: Ports): Partial<Ports> {
+    return {
+      table: memory.table,
+      queues: queues.queues,
+      objects: bucket.objects,
+      codeHost: github.codeHost,
+      serves: () => true,
+      secrets: { resolve: async () => ({ found: true, value: 'a-provider-credential' }) },
+      bindOp: opBinder({
+        baseUrls: apiUrls(cloud.urls),
+        redact: redactor.mask,
+        registerSecret: redactor.register,
+        clock,
+        timeoutMs: timing.httpTimeout,
+        fetch: providerFetch as typeof fetch,
+        deadline,
+      }),
+    };
+  }
+
+  /** Sometimes lets other functions work between a job's reads and its write. */
+  async function providerFetch(url: URL, init: RequestInit): Promise<Response> {
+    if (init.method !== 'GET' && !interrupted && shuffle?.chance(0.3)) {
+      interrupted = true;
+      observe(poller.current());
+      for (let left = 1 + shuffle.below(8); left > 0 && (await deliverReady()); ) left -= 1;
+      interrupted = false;
+    }
+    return fetch(url, init);
+  }
+
+  prepareProviders(control);
+  const [template] = cloud.world.github.repositories.splice(0) as [HostedRepository];
+  const hosted = new Map<Repository, HostedRepository>();
+  for (const [index, repository] of repositories.entries()) {
+    const place = { ...structuredClone(template), id: template.id + index, name: repository.name };
+    cloud.world.github.repositories.push(place);
+    hosted.set(repository, place);
+    place.branches['main'] = shaOf(repository, repository.main.tip);
+  }
+
+  function hostedOf(repository: Repository): HostedRepository {
+    return hosted.get(repository) as HostedRepository;
+  }
+
+  function shaOf(repository: Repository, commit: Commit): string {
+    const known = shas.get(commit);
+    if (known) return known;
+    const parents = commit.parent ? [shaOf(repository, commit.parent)] : [];
+    const sha = createHash('sha1').update(String(shas.size)).digest('hex');
+    const files = filesOf(commit.tree, repository.released, { folder: `${stateFolder}/${repository.name}` });
+    hostedOf(repository).commits[sha] = { sha, message: 'Change the plan', at: clock.now(), parents, files };
+    shas.set(commit, sha);
+    commits.set(sha, commit);
+    return sha;
+  }
+
+  function publish(repository: Repository, { event, branch }: RepositoryEvent): void {
+    const place = hostedOf(repository);
+    const which = { repository: String(place.id), number: branch.pullRequest ?? 0 };
+    const pull = place.pulls.find(({ number }) => number === which.number);
+    const announce = (hook: Webhook): void => void waiting.push({ hook, id: `delivery-${++hooks}` });
+    clock.advance(60_000);
+    github.changed();
+    if (event === 'deleted') delete place.branches[branch.name];
+    else if (event === 'moved') {
+      const before = place.branches[branch.name] ?? '';
+      place.branches[branch.name] = shaOf(repository, branch.tip);
+      if (branch === repository.main) announce(control.webhook('push', { repository: which.repository, before }));
+      if (!pull?.open) return;
+      pull.head = shaOf(repository, branch.tip);
+      announce(control.webhook('pull_request.synchronize', { ...which, before }));
+    } else if (event === 'opened') {
+      control.edit('github.open', { repository: which.repository, branch: branch.name });
+      announce(control.webhook('pull_request.opened', which));
+    } else if (event === 'reopened') {
+      control.edit('github.reopen', which);
+      announce(control.webhook('pull_request.reopened', which));
+    } else {
+      control.edit('github.close', { ...which, merged: event === 'merged' });
+      const { tip } = repository.main;
+      if (pull && event === 'merged') pull.mergedAs = { commit: shaOf(repository, tip), base: shaOf(repository, tip.parent ?? tip) };
+      announce(control.webhook('pull_request.closed', which));
+    }
+  }
+
+  const runOf = (id: string | undefined): Run | undefined => {
+    const item = id === undefined ? undefined : memory.peek(`RUN#${id}`, 'META');
+    return item?.['item'] === 'run' ? (item as unknown as Run) : undefined;
+  };
+
+  function actorOf(run: Run): Actor {
+    const { id, environment, scope, plan, options, phase } = run;
+    return {
+      run: id,
+      repository: repositories.find(({ name }) => name === run.repository.name) as Repository,
+      environment,
+      scope,
+      plan: plan.name,
+      does: purposeOf(run),
+      only: options.only,
+      recreates: options.recreate ?? [],
+      adopts: options.adopt !== undefined,
+      writing: phase === 'applying' || phase === 'rolling-back' || run.outcome === 'complete',
+    };
+  }
+
+  /** Tells the watcher what a delivery did. */
+  function observe(mail: ReceivedMessage | undefined): void {
+    const worker = runOf(mail && 'run' in mail.message ? mail.message.run : undefined);
+    watcher.worked(worker && actorOf(worker), resources());
+    const touched = new Set(memory.writes.slice(seenWrites).flatMap(({ key }) => (key.sk === 'META' && key.pk.startsWith('RUN#') ? [key.pk.slice(4)] : [])));
+    seenWrites = memory.writes.length;
+    for (const id of touched) report(runOf(id));
+    for (const id of commands) {
+      const { pk, sk } = commandKey(id);
+      const record = memory.peek(pk, sk);
+      if (record?.['status'] !== 'recorded') commands.delete(id);
+      if (record?.['problem']) watcher.refused(record['problem'] as Problem);
+    }
+    for (const { level, message, fields } of harness.logged.slice(seenLogs))
+      if (level === 'error') watcher.refused({ code: 'INTERNAL', message: `${message} ${JSON.stringify(fields)}` });
+    seenLogs = harness.logged.length;
+  }
+
+  function report(run: Run | undefined): void {
+    const body = run?.report !== undefined && (run.phase === 'done' || run.phase === 'awaiting') ? bucket.bodies(run.report).at(-1) : undefined;
+    if (!run || body === undefined || reported.get(run.id) === body) return;
+    reported.set(run.id, body);
+    const report = JSON.parse(body) as RunReport;
+    const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: 'lockkeeper', plan: run.plan.path };
+    const text = (): string => runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 });
+    watcher.reported({ actor: actorOf(run), commit: commits.get(run.commit), report, text });
+  }
+
+  /** Delivers a webhook or a message that is due. Returns false if there is none. */
+  async function deliverReady(): Promise<boolean> {
+    const due = queues.waiting().filter(({ at }) => at <= clock.now()).length;
+    if (due + waiting.length === 0) return false;
+    const index = shuffle?.below(due + waiting.length) ?? 0;
+    if (index < due) {
+      const mail = queues.takeAt(index) as ReceivedMessage;
+      if (shuffle?.chance(0.03)) queues.deliver(mail);
+      await poller.deliver(mail);
+      observe(mail);
+      return true;
+    }
+    const [delivery] = waiting.splice(index - due, 1) as [Delivery];
+    const body = JSON.stringify(delivery.hook.payload);
+    const request = { headers: deliveryHeaders(delivery.hook.event, body, webhookSecret, delivery.id), body, isBase64Encoded: false };
+    await handlers.webhook(request as unknown as APIGatewayProxyEventV2);
+    delivered.push(delivery);
+    return true;
+  }
+
+  return {
+    resources,
+    publish,
+    async command(repository, branch, words, user) {
+      const { id, owner, name } = hostedOf(repository);
+      const checkout = { repository: { id: String(id), owner, name, defaultBranch: 'main' }, branch: branch.name, commit: shaOf(repository, branch.tip) };
+      clock.advance(60_000);
+      try {
+        const command = await sendCommandLine(stackAs(harness.world(), principalOf(user)), checkout, words, user);
+        if (command !== undefined) commands.add(command);
+      } catch (error) {
+        watcher.refused(problemOf(error));
+      }
+    },
+    async work(count, random) {
+      shuffle = random;
+      for (let done = 0; done < count; done += 1) {
+        if (done > maxDeliveries) throw new Error(`the queues are not empty after ${maxDeliveries} deliveries`);
+        if (await deliverReady()) continue;
+        const next = queues.nextAt();
+        if (next === undefined) return;
+        clock.set(next);
+      }
+    },
+    redeliver(pick) {
+      const earlier = delivered[pick % delivered.length];
+      // A new id makes it an event of its own, as when GitHub sends the same news twice.
+      if (earlier) waiting.push(pick % 2 === 0 ? earlier : { ...earlier, id: `delivery-${++hooks}` });
+    },
+    async night() {
+      await handlers.schedule('night');
+    },
+    close: async () => undefined,
+  };
+}
+
+function purposeOf({ intent, kind, options }: Run): Actor['does'] {
+  const { forget, moveTo, undo, confirmed } = options as RunOptions & { readonly forget?: unknown; readonly moveTo?: unknown };
+  if (kind === 'destroy') return intent === 'destroy' ? 'destroy' : 'close';
+  if (kind !== 'prune') return kind === 'apply' || kind === undefined ? 'apply' : 'read';
+  if (undo) return 'undo';
+  if (!confirmed) return 'read';
+  return forget ? 'forget' : moveTo ? 'move' : 'prune';
+}

@@ -1,0 +1,60 @@
+/** Runs a command's real parser and handler against an in-memory installation. It sends the request and does not wait for the run. */
+import type { Backend, StartRequest, Writer } from '../../../../functions/cli/backends/backend.ts';
+import { type CommandRequest, sendCommand } from '../../../../functions/cli/backends/remote/command.ts';
+import { decideThroughApi } from '../../../../functions/cli/backends/remote/decisions.ts';
+import type { Installation } from '../../../../functions/cli/backends/remote/installation.ts';
+import { parseCommandLine } from '../../../../functions/cli/command-line.ts';
+import { type CommandName, commandTable } from '../../../../functions/cli/command-table.ts';
+import type { CommandHandler } from '../../../../functions/cli/commands/command.ts';
+import type { Invocation } from '../../../../functions/cli/model/input.ts';
+import type { Repository } from '../../../../shared/ports/code-host.ts';
+
+/** The checkout in which the command is typed. */
+export interface Checkout {
+  readonly repository: Repository;
+  readonly branch: string;
+  readonly commit: string;
+}
+
+/** Ends a handler at the point where it would wait. */
+const sent = new Error('the request was sent');
+
+/** @returns the id of the recorded command, unless it was a decision. @throws LockkeeperError if the CLI or the API refuses it. */
+export async function sendCommandLine(installation: Installation, checkout: Checkout, words: readonly string[], user: string): Promise<string | undefined> {
+  const parsed = parseCommandLine([...words], 'history');
+  if (!('invocation' in parsed)) throw new Error(`${words.join(' ')} only prints a text`);
+  const { repository, branch, commit } = checkout;
+  const source = { owner: repository.owner, name: repository.name, branch, commit, reconcile: false };
+  let id: string | undefined;
+
+  async function send(request: CommandRequest): Promise<never> {
+    id = await sendCommand(installation, request);
+    throw sent;
+  }
+
+  const writer: Partial<Writer> = {
+    store: installation.store,
+    repository,
+    user: { name: user, through: 'aws' },
+    resumeRuns: async () => undefined,
+    decide: decideThroughApi(installation),
+    waitForDecision: () => Promise.reject(sent),
+    submit: (run, action) =>
+      send({ ...source, path: run.plan.path, environment: run.environment, branch: run.branch, commit: run.commit, ...action, again: run.id }),
+  };
+  const backend: Partial<Backend> = {
+    write: (_purpose, use) => use(writer as Writer),
+    run: ({ intent, options, lineCommand, plan, env = 'preview', pr }: StartRequest) =>
+      send({ ...source, intent, path: plan, environment: env, ...(pr && { pullRequest: pr }), ...options, ...(lineCommand && { said: lineCommand }) }),
+  };
+  const handler = (await commandTable[parsed.invocation.command as CommandName].load()) as unknown as (
+    input: Invocation,
+    context: object,
+  ) => ReturnType<CommandHandler<Invocation>>;
+  try {
+    await handler(parsed.invocation, { backend, reporter: { note: () => undefined } });
+  } catch (error) {
+    if (error !== sent) throw error;
+  }
+  return id;
+}

@@ -1,0 +1,22 @@
+/** Reads resources from the simulated providers, under the keys that `model/lines.ts` declares. */
+import type { Control } from '../../../../infra/simulator/control/control.ts';
+import type { SimState } from '../../../../infra/simulator/state/world.ts';
+import type { Resource } from './host.ts';
+
+/** Creates the resources that are not Lockkeeper's, and takes the providers' delays out. */
+export function prepareProviders(control: Control): void {
+  control.set({ vercel: { anyBranch: true, builds: 'never' }, planetscale: { provisionMs: 0 } });
+  control.edit('neon.create', { name: 'legacy' });
+  control.edit('vercel.add', { key: 'LEGACY', value: 'one' });
+}
+
+export function providerResources({ neon, vercel, planetscale }: SimState): Map<string, Resource> {
+  const found = new Map<string, Resource>();
+  // Password names need not be unique.
+  const add = (key: string, id: string, value: string): void => void found.set(found.has(key) ? `${key} (${id})` : key, { id, value });
+  for (const { branches } of neon.projects) for (const { id, name, endpoints } of branches) add(`database ${name}`, id, endpoints[0]?.id ?? '');
+  for (const { passwords } of planetscale.branches) for (const { id, name, username } of passwords) add(`password ${name}`, id, username);
+  for (const { variables } of vercel.projects)
+    for (const { id, key, target, gitBranch = '*', value } of variables) add(`variable ${key} ${target.join()} ${gitBranch}`, id, value);
+  return found;
+}

@@ -1,0 +1,74 @@
+/** Turns a seed into a history, by playing it on the repositories alone. */
+import { type Random, randomOf } from '../../interleaving/random.ts';
+import { applyEdits, type Edit, type EditName, edits } from './edits.ts';
+import type { LineKindName } from './lines.ts';
+import { type MoveName, moves, performStep, type Step, weighted } from './moves.ts';
+import { createRepository, type Repository, repositoryNames } from './repository.ts';
+import type { Tree } from './tree.ts';
+
+export interface History {
+  /** The environments that a push to the default branch applies to. */
+  readonly released: readonly string[];
+  readonly steps: readonly Step[];
+}
+
+export interface Profile {
+  /** The kinds of line of a history. One list is chosen, because few kinds make scopes meet on the same resource. */
+  readonly kinds: readonly (readonly LineKindName[])[];
+  /** The most steps. */
+  readonly length: number;
+  /** Moves and edits to leave out. */
+  readonly without?: readonly string[];
+}
+
+export function generateHistory(seed: number, { kinds: choices, length, without = [] }: Profile): History {
+  const random = randomOf(seed);
+  const released = random.one([['production'], ['production'], ['production'], ['staging'], ['staging', 'production']]);
+  const repositories = repositoryNames.slice(0, random.chance(0.25) ? 2 : 1).map((name) => createRepository(name, released));
+  const kinds = random.one(choices);
+  const disorder = random.one([0, 0.3, 0.7]);
+  const allowed = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
+    (Object.keys(table) as Name[]).filter((name) => !without.includes(name));
+  const steps: Step[] = [];
+  for (let left = length - random.below(length / 2); left > 0; ) {
+    const repository = random.one(repositories);
+    const move: MoveName = steps.length === 0 ? random.one(['push', 'open']) : weighted(random, moves, allowed(moves));
+    const branch = branchFor(random, repository, move);
+    if (branch === undefined) continue;
+    const { tip } = repository.branches.find(({ name }) => name === branch) ?? repository.main;
+    const step: Step = {
+      move,
+      repository: repository.name,
+      branch,
+      ...(moves[move].edits ? { edits: generateEdits(random, tip.tree, kinds, allowed(edits)) } : { pick: random.below(12) }),
+      ...(random.chance(disorder) && { deliver: random.one(['all', 0, 1, 2, 3, 5, 8] as const) }),
+      ...(disorder > 0 && { order: random.below(1000) }),
+    };
+    if (performStep(repository, step).length === 0) continue;
+    steps.push(step);
+    left -= 1;
+  }
+  return { released, steps };
+}
+
+function branchFor(random: Random, { name, branches }: Repository, move: MoveName): string | undefined {
+  const fresh = branches.length < 4 ? [`${name.slice(0, 4)}-${branches.length}`] : [];
+  const names = moves[move].on.flatMap((state) => (state === 'new' ? fresh : branches.filter((one) => one.state === state).map((one) => one.name)));
+  return names.length === 0 ? undefined : random.one(names);
+}
+
+/** A few edits that each change the tree. An empty tree gets lines first. */
+function generateEdits(random: Random, start: Tree, kinds: readonly LineKindName[], names: readonly EditName[]): Edit[] {
+  const isEmpty = start.every(({ lines }) => lines.length === 0);
+  const wanted = isEmpty ? random.one([1, 2, 2, 3]) : random.one([0, 1, 1, 1, 1, 1, 2, 2]);
+  const list: Edit[] = [];
+  for (let tree = start, tries = 0; list.length < wanted && tries < 12; tries += 1) {
+    const name = isEmpty ? 'add' : weighted(random, edits, names);
+    const input = edits[name].generate(random, tree, kinds);
+    const edit = input && ({ edit: name, ...input } as Edit);
+    const next = edit ? applyEdits(tree, [edit]) : tree;
+    if (edit && JSON.stringify(next) !== JSON.stringify(tree)) list.push(edit);
+    tree = next;
+  }
+  return list;
+}

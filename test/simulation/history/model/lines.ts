@@ -1,0 +1,151 @@
+/** The kinds of plan line that histories use. To add one, add a row to `lineKinds` and read its resources in `hosts/resources.ts`. */
+import type { Random } from '../../interleaving/random.ts';
+
+export interface Line {
+  readonly id: string;
+  readonly kind: LineKindName;
+  /** Names the resource. Without it, the op's default name applies. */
+  readonly name?: string;
+  readonly value?: string;
+  /** Every scope declares the same resource, where it would otherwise get its own. */
+  readonly shared?: boolean;
+  /** Variables: ids of the lines whose connection strings they hold, and whether there is one more literal. */
+  readonly from?: readonly string[];
+  readonly extra?: boolean;
+  /** Roots: the folder, the state that its backend names, `prevent_destroy`, and a module that cannot be found. */
+  readonly path?: string;
+  readonly state?: string;
+  readonly guarded?: boolean;
+  readonly broken?: boolean;
+}
+
+export type LineKindName = 'database' | 'password' | 'variables' | 'root';
+
+/** Where a plan is applied. `scope` is `main`, `pr-<number>` or `branch-<name>`. */
+export interface Place {
+  readonly repository: string;
+  readonly environment: string;
+  readonly scope: string;
+  readonly branch: string;
+}
+
+/** A resource that a line asks for. */
+export interface Declared {
+  readonly key: string;
+  readonly line: string;
+  readonly value?: string;
+  /** Its value must contain the value of this resource. */
+  readonly from?: Declared;
+  readonly defaultName?: true;
+  /** The key under the default name of the pull request's branch. */
+  readonly branchKey?: string;
+  readonly guarded?: boolean;
+}
+
+/** The folder that holds a repository's Terraform states. */
+export interface Backend {
+  readonly folder: string;
+}
+
+interface LineKind {
+  generate(random: Random, neighbours: readonly Line[]): Omit<Line, 'kind'>;
+  /** The line in the plan file, without its id. */
+  render(line: Line): object;
+  files?(line: Line, backend: Backend): Record<string, string>;
+  declares(line: Line, place: Place, neighbours: readonly Line[]): Declared[];
+}
+
+export const values: readonly string[] = ['one', 'two', 'three'];
+export const states: readonly string[] = ['net', 'queue', 'spare'];
+
+export const isProducer = ({ kind }: Line): boolean => kind === 'database' || kind === 'password';
+
+/** `legacy` names a resource that exists before the history starts. */
+const orLegacy = (random: Random, names: readonly string[]): string => (random.chance(0.1) ? 'legacy' : random.one(names));
+
+function named({ id, kind, name }: Line, { environment, scope, branch }: Place, separator: string): Declared[] {
+  if (name !== undefined) return [{ key: `${kind} ${name}`, line: id }];
+  const keyIn = (where: string): string => `${kind} ${['lockkeeper', environment, where].join(separator)}`;
+  return [{ key: keyIn(scope), line: id, defaultName: true, ...(scope.startsWith('pr-') && { branchKey: keyIn(`branch-${branch}`) }) }];
+}
+
+const variableOf = ({ name = '' }: Line, suffix = ''): string => `${name}${suffix && `_${suffix}`}`.toUpperCase();
+
+/** A variable is named after its producer's resource, so that renaming that line does not rename it. */
+export const suffixOf = (id: string): string => id.replace(/\d+$/, '');
+
+const literalsOf = (line: Line): [string, string][] => [
+  [variableOf(line), line.value ?? ''],
+  ...(line.extra ? [[variableOf(line, 'extra'), 'on'] as [string, string]] : []),
+];
+
+export const lineKinds: Readonly<Record<LineKindName, LineKind>> = {
+  database: {
+    generate(random) {
+      const name = orLegacy(random, ['reports', 'orders']);
+      return random.chance(0.35) ? { id: 'db' } : { id: name, name };
+    },
+    render: ({ name }) => ({ adapter: 'neon', op: 'branch', name }),
+    declares: (line, place) => named(line, place, '/'),
+  },
+  /** Its connection string is a one-time output. */
+  password: {
+    generate: (random) => random.one([{ id: 'login' }, { id: 'login' }, { id: 'reader', name: 'reader' }]),
+    render: ({ name }) => ({ adapter: 'planetscale', op: 'password', branch: 'main', name }),
+    declares: (line, place) => named(line, place, '-'),
+  },
+  variables: {
+    generate(random, neighbours) {
+      const name = orLegacy(random, ['mode', 'site']);
+      const from = neighbours.filter((line) => isProducer(line) && random.chance(0.6)).map(({ id }) => id);
+      return { id: `${name}-vars`, name, value: random.one(values), shared: name === 'legacy' || random.chance(0.35), from };
+    },
+    render: (line) => ({
+      adapter: 'vercel',
+      op: 'env',
+      ...(line.shared && { target: 'preview', branch: '*' }),
+      values: Object.fromEntries([
+        ...literalsOf(line),
+        ...(line.from ?? []).map((id) => [variableOf(line, suffixOf(id)), { from: `${id}.connection_string` }]),
+      ]),
+    }),
+    declares(line, place, neighbours) {
+      const where = line.shared ? 'preview *' : place.environment === 'production' ? 'production *' : `preview ${place.branch}`;
+      const references = neighbours
+        .filter(({ id }) => line.from?.includes(id))
+        .flatMap((producer) => lineKinds[producer.kind].declares(producer, place, neighbours))
+        .map((from) => ({ key: `variable ${variableOf(line, suffixOf(from.line))} ${where}`, line: line.id, from }));
+      return [...literalsOf(line).map(([name, value]) => ({ key: `variable ${name} ${where}`, line: line.id, value })), ...references];
+    },
+  },
+  /** A root with one resource. A few get the state of another root, as after copying a backend block. */
+  root: {
+    generate(random) {
+      const name = orLegacy(random, ['net', 'queue']);
+      const state = name !== 'legacy' && random.chance(0.1) ? random.one(states) : name;
+      return { id: `${name}-root`, name, path: `infra/${name}`, state, value: random.one(values), shared: name === 'legacy' || random.chance(0.3) };
+    },
+    render: ({ name = '', path, value, shared }) => ({
+      adapter: 'terraform',
+      op: 'root',
+      tool: 'tofu',
+      path,
+      ...(!shared && { workspace: '${ctx.env}-${ctx.scope}' }),
+      variables: { [name]: value },
+    }),
+    files: ({ name, path, state, guarded, broken }, { folder }) => ({
+      [`${path}/main.tf`]: [
+        `terraform {\n  backend "local" {\n    path = "${folder}/${state}/default/terraform.tfstate"\n    workspace_dir = "${folder}/${state}"\n  }\n}`,
+        `variable "${name}" {}`,
+        `resource "terraform_data" "${name}" {\n  input = var.${name}\n  lifecycle {\n    prevent_destroy = ${guarded === true}\n  }\n}`,
+        ...(broken ? ['module "parts" {\n  source = "../missing"\n}'] : []),
+        '',
+      ].join('\n'),
+    }),
+    declares: ({ id, name, state, value = '', shared, guarded = false }, { repository, environment, scope }) => [
+      { key: `root ${repository}/${state}/${shared ? 'default' : `${environment}-${scope}`} ${name}`, line: id, value, guarded },
+    ],
+  },
+};
+
+export const declaredBy = (lines: readonly Line[], place: Place): Declared[] => lines.flatMap((line) => lineKinds[line.kind].declares(line, place, lines));

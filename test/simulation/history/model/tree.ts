@@ -1,0 +1,37 @@
+/** The content of a commit: the policy's plans and their lines. */
+import { demoDatabase } from '../../../../infra/simulator/planetscale/state.ts';
+import { demo } from '../../../../infra/simulator/seed.ts';
+import { type Backend, type Line, lineKinds } from './lines.ts';
+
+export interface Plan {
+  readonly name: string;
+  readonly path: string;
+  readonly lines: readonly Line[];
+}
+
+export type Tree = readonly Plan[];
+
+export const firstTree: Tree = [{ name: 'main', path: 'release.plan.yaml', lines: [] }];
+
+export const principalOf = (login: string): string => `arn:aws:iam::111122223333:user/${login}`;
+
+const providers = { neon: { project: demo.neonProject }, vercel: { project: demo.vercelProject, team: demo.vercelTeam }, planetscale: demoDatabase };
+
+/** @param released the environments that a push to the default branch applies to. Only `production` is protected. */
+export function filesOf(tree: Tree, released: readonly string[], backend: Backend): Record<string, string> {
+  const approvers = ['kim', 'robin'].map((github) => ({ github, aws: principalOf(github) }));
+  const policy = {
+    version: 1,
+    plans: tree.map(({ name, path }) => ({ name, path })),
+    events: { push: released },
+    dashboard: { enabled: false },
+    environments: { preview: { stacks: {} }, staging: { stacks: {} }, production: { stacks: {}, approvers } },
+  };
+  const files: Record<string, string> = { 'lockkeeper.yaml': JSON.stringify(policy), '.gitignore': '.lockkeeper\n' };
+  for (const { path, lines } of tree) {
+    const changes = lines.map((line) => ({ id: line.id, ...lineKinds[line.kind].render(line) }));
+    files[path] = JSON.stringify({ version: 1, environments: ['preview', 'staging', 'production'], providers, changes });
+    for (const line of lines) Object.assign(files, lineKinds[line.kind].files?.(line, backend));
+  }
+  return files;
+}

@@ -1,0 +1,24 @@
+/** Makes a failing history as small as it can be while it breaks the same rule. */
+import type { History } from './model/generate.ts';
+import type { Step } from './model/moves.ts';
+
+function simplerSteps(step: Step): Step[] {
+  const { deliver, order, ...calm } = step;
+  const edits = step.edits ?? [];
+  return [
+    ...(deliver === undefined ? [] : [{ ...calm, ...(order !== undefined && { order }) }]),
+    ...(order === undefined ? [] : [{ ...calm, ...(deliver !== undefined && { deliver }) }]),
+    ...edits.map((_, index) => ({ ...step, edits: edits.toSpliced(index, 1) })),
+  ];
+}
+
+function* simplerHistories({ released, steps }: History): Iterable<History> {
+  for (let index = steps.length - 1; index >= 0; index -= 1) yield { released, steps: steps.toSpliced(index, 1) };
+  if (released.length > 1) for (const environment of released) yield { released: [environment], steps };
+  for (const [index, step] of steps.entries()) for (const simpler of simplerSteps(step)) yield { released, steps: steps.with(index, simpler) };
+}
+
+export async function shrink(history: History, fails: (history: History) => Promise<boolean>): Promise<History> {
+  for (const simpler of simplerHistories(history)) if (await fails(simpler)) return shrink(simpler, fails);
+  return history;
+}

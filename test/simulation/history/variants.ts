@@ -1,0 +1,31 @@
+/** The hosts that histories run on, each with the histories that suit it. */
+import type { OpenHost } from './hosts/host.ts';
+import type { Profile } from './model/generate.ts';
+
+export interface Variant {
+  readonly profile: Profile;
+  readonly open: OpenHost;
+}
+
+export type VariantName = 'installation' | 'cli' | 'tofu';
+
+const providerKinds: Profile['kinds'] = [
+  ['database'],
+  ['variables'],
+  ['database', 'variables'],
+  ['database', 'variables'],
+  ['password', 'variables'],
+  ['database', 'password', 'variables'],
+];
+
+const openCli: OpenHost = async (...given) => (await import('./hosts/cli.ts')).openCli(...given);
+
+export const variants: Readonly<Record<VariantName, Variant>> = {
+  installation: {
+    profile: { kinds: [...providerKinds, ['root'], ['root', 'database', 'variables']], length: 10 },
+    open: async (...given) => (await import('./hosts/installation.ts')).openInstallation(...given),
+  },
+  cli: { profile: { kinds: providerKinds, length: 8 }, open: openCli },
+  /** The CLI with real OpenTofu. */
+  tofu: { profile: { kinds: [['root']], length: 6 }, open: openCli },
+};
