@@ -96,6 +96,8 @@ export async function snapshotCodeHost(ports: Pick<Ports, 'objects'>, run: Run, 
     mergeBase: async () => 'as-parted',
     comment: fails,
     branchTip: async (_repository, branch) => (branch !== run.branch ? fails() : removes ? undefined : run.commit),
+    // The commit was checked against everything that was applied before its run started.
+    isTip: async ({ applied }) => applied.at < run.startedAt,
     defaultTip: async () => snapshotCommit,
     ancestry: fails,
     permission: async () => 'none',
