@@ -1,7 +1,7 @@
-import { shellQuote } from '../model/run/suggested-commands.ts';
+import { type CommandContext, completeCommand } from '../model/run/complete-commands.ts';
 import type { ChatMessage } from '../ports/chat.ts';
 import type { Findings, LineFinding } from '../store/scans/findings.ts';
-import { driftedLabels, stackFlag } from './dashboard/row-text.ts';
+import { driftedLabels } from './dashboard/row-text.ts';
 import { context, section } from './slack/block-kit.ts';
 import { code as slackCode } from './slack/mrkdwn.ts';
 import { code } from './text/escape.ts';
@@ -47,34 +47,43 @@ function headline({ plan, environment, lines }: Findings, news: readonly NewDrif
   return `New drift in ${as(environment)}${plan === 'main' ? '' : ` (plan ${as(plan)})`}: ${count(news.length, 'resource')}${earlierNote}`;
 }
 
+/** The installation and the plan file, for suggested commands. */
+type NoticeTarget = Pick<CommandContext, 'stack' | 'plan'>;
+
 /** Suggests repair, absorb or accept. A stack's drift has to be absorbed in its own source files. */
-function nextStepsText({ environment, repository }: Findings, news: readonly LineFinding[], stack: string | undefined, as: Code): string {
+function nextStepsText({ environment, repository }: Findings, news: readonly LineFinding[], at: NoticeTarget, as: Code): string {
   if (news.every((line) => line.stack)) return 'To revert the drift, select **Repair** on the dashboard. To keep it, update the stack’s source files.';
-  const where = `--env ${shellQuote(environment)} --branch ${shellQuote(repository.defaultBranch)}${stackFlag({ branch: repository.defaultBranch, ...(stack === undefined ? {} : { stack }) })}`;
-  const typed = (words: string) => as(`lockkeeper ${words} ${where}`, 300);
-  return `To revert the drift, select **Repair** on the dashboard. To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.`;
+  const lines = news.filter((line) => !line.stack);
+  const line = lines[0]?.id;
+  const others = lines.length > 1 ? ' Do the same for the other lines.' : '';
+  const typed = (words: string) => as(completeCommand(`lockkeeper ${words}`, { ...at, environment, branch: repository.defaultBranch, line }), 600);
+  return `To revert the drift, select **Repair** on the dashboard. To copy it into the plan file, run ${typed('absorb <line>')}. To allow it temporarily, run ${typed('accept <line> --until 7d --reason "why"')}.${others}`;
 }
 
 /** Lets a retried step find its comment instead of posting a duplicate. */
 const driftNoticeMarker = (run: string): string => `<!-- lockkeeper drift: ${run} -->`;
 
 /** Renders one comment for all new drift in a scan. */
-export function renderDriftNotice(findings: Findings, lines: readonly LineFinding[], stack?: string): { readonly marker: string; readonly body: string } {
+export function renderDriftNotice(
+  findings: Findings,
+  lines: readonly LineFinding[],
+  at: NoticeTarget = {},
+): { readonly marker: string; readonly body: string } {
   const news = findNewDrift(lines);
   const marker = driftNoticeMarker(findings.run);
   const rows = listed(news, code).map((row) => `- ${row}`);
   const foot = `<sub>Commit ${code(findings.commit.slice(0, 7))} · scan ${code(findings.run, 40)}</sub>`;
   return {
     marker,
-    body: `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${nextStepsText(findings, lines, stack, code)}\n\n${foot}\n`,
+    body: `${marker}\n🔀 ${headline(findings, news, code)}.\n\n${rows.join('\n')}\n\n${nextStepsText(findings, lines, at, code)}\n\n${foot}\n`,
   };
 }
 
 /** Renders the drift notice for Slack. @param id the block id used to find the message again. */
-export function slackDriftNotice(id: string, findings: Findings, lines: readonly LineFinding[], stack?: string): ChatMessage {
+export function slackDriftNotice(id: string, findings: Findings, lines: readonly LineFinding[], at: NoticeTarget = {}): ChatMessage {
   const news = findNewDrift(lines);
   const { owner, name } = findings.repository;
   const head = `🔀 ${headline(findings, news, slackCode)} of ${slackCode(`${owner}/${name}`, 140)}`;
   const text = [head, ...listed(news, slackCode).map((row) => `• ${row}`)].join('\n');
-  return { text: head, blocks: [section(text, id), context(nextStepsText(findings, lines, stack, slackCode).replaceAll('**', '*'))] };
+  return { text: head, blocks: [section(text, id), context(nextStepsText(findings, lines, at, slackCode).replaceAll('**', '*'))] };
 }

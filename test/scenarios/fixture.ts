@@ -1,6 +1,8 @@
 /** State shared by the steps of one scenario. */
 import { stringify } from 'yaml';
+import type { Invocation } from '../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../functions/cli/model/result.ts';
+import type { HintFlags } from '../../functions/cli/output/next-command.ts';
 import type { EditName } from '../../infra/simulator/control/edits.ts';
 import type { Webhook } from '../../infra/simulator/github/webhook.ts';
 import { demo } from '../../infra/simulator/seed.ts';
@@ -49,6 +51,8 @@ export interface ScenarioFixture {
   readonly buttons: Map<number, readonly { readonly label: string; readonly identifier: string }[]>;
   /** Everything that commands printed. */
   readonly printed: string[];
+  /** The last command line, if it was valid. */
+  typed?: Invocation | undefined;
 }
 
 const providers = {
@@ -97,6 +101,15 @@ export function createFixture(cloud: ClockedCloud, scenario: Scenario): Scenario
   makeEdits(fixture, scenario.world ?? []);
   return fixture;
 }
+
+/** The flags of the last command. On an installation, every command has `--stack`. */
+export const hintFlagsOf = ({ scenario, typed }: ScenarioFixture): HintFlags => ({
+  sim: false,
+  local: false,
+  stateDir: '.lockkeeper',
+  ...typed,
+  ...(scenario.host === 'machine' ? {} : { stack: 'lockkeeper' }),
+});
 
 /** The digests of all approval requests, oldest first. */
 export function requestedDigests({ house }: ScenarioFixture): string[] {

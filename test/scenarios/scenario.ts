@@ -46,7 +46,7 @@ const stepOptions = {
   /** Sends the webhook but leaves its messages queued. */
   undelivered: z.literal(true).optional(),
   /** Invariant checks to skip, each with a reason. */
-  except: z.partialRecord(z.enum(['replay', 'leftovers', 'untouched', 'again', 'writes']), z.string().min(10)).optional(),
+  except: z.partialRecord(z.enum(['replay', 'leftovers', 'untouched', 'again', 'writes', 'advice']), z.string().min(10)).optional(),
   expect: expectation.optional(),
 };
 

@@ -10,22 +10,23 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
 import type { PlanFacts } from '../runs/outcome.ts';
 import { exitOfReport, problemOfReport } from './exit-code.ts';
-import { afterFreezeText, decisionCommands, type HintFlags, reportWithFlags, withFlags } from './next-command.ts';
+import { afterFreezeText, decisionCommands, type HintFlags, problemWithFlags, reportWithFlags, withFlags } from './next-command.ts';
 
 /** Converts a run's report to a command result. */
 export function runResult(report: RunReport, flags: HintFlags, facts?: PlanFacts): CommandResult {
   const exit = exitOfReport(report);
+  const shown = reportWithFlags(report, flags);
   const pending = report.status === 'awaiting' ? report.question : undefined;
   const commands = pending && decisionCommands(pending.digest, flags);
   return {
     exit,
     report,
-    ...(exit === 0 ? {} : { problem: problemOfReport(report, flags) }),
-    document: { ...documentOf(report, facts), ...(pending ? { run: report.run, digest: pending.digest, expiresAt: pending.expiresAt, commands } : {}) },
+    ...(exit === 0 ? {} : { problem: problemWithFlags(problemOfReport(shown, flags), flags, report) }),
+    document: { ...documentOf(shown, facts), ...(pending ? { run: report.run, digest: pending.digest, expiresAt: pending.expiresAt, commands } : {}) },
     text: (screen) =>
-      renderTerminal(reportWithFlags(report, flags), {
+      renderTerminal(shown, {
         ...screen,
-        asTyped: (text) => withFlags(text, flags),
+        asTyped: (text) => withFlags(text, flags, report),
         ...(commands ? { commands, goesOn: afterFreezeText(flags), ...approverOption(pending, flags) } : {}),
       }) +
       (report.status === 'partial' && !waitsForManualStep(report) ? resumeHint : '') +

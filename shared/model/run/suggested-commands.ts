@@ -2,6 +2,9 @@ import type { Run } from './run.ts';
 
 type RunLocation = Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>;
 
+/** The default of `--plan`. */
+export const defaultPlanPath = 'release.plan.yaml';
+
 /** Commands that resolve a blocked line, with the flags for its run's scope. */
 export interface SuggestedCommands {
   readonly reconcile: string;
@@ -30,7 +33,7 @@ export function scopeFlagsOf({ environment, pullRequest, branch, plan }: RunLoca
   const flags = [
     ...(environment === 'preview' ? [] : ['--env', shellQuote(environment)]),
     ...(pullRequest === undefined ? ['--branch', shellQuote(branch)] : ['--pr', String(pullRequest)]),
-    ...(plan.name === 'main' ? [] : ['--plan', shellQuote(plan.path)]),
+    ...(plan.path === defaultPlanPath ? [] : ['--plan', shellQuote(plan.path)]),
   ];
   return flags.map((flag) => ` ${flag}`).join('');
 }

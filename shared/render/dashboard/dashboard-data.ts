@@ -28,4 +28,6 @@ export interface DashboardData {
 export interface CommandTarget {
   readonly branch: string;
   readonly stack?: string;
+  /** The policy's plans, for `--plan`. */
+  readonly plans?: readonly { readonly name: string; readonly path: string }[];
 }

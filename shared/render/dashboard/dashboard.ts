@@ -3,6 +3,7 @@
 import { codes } from '../../errors/codes.ts';
 import { rootMarker } from '../../model/dashboard/marker.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
+import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { type Row, type RowState, rowState } from '../../store/dashboard/row.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc, sentence } from '../text/labels.ts';
@@ -13,7 +14,7 @@ import { countsLine, statusBanner } from './header.ts';
 import type { Part } from './layout.ts';
 import { fitParts, fixedPart } from './layout.ts';
 import { renderCheckbox, renderRowCheckboxes } from './row-checkboxes.ts';
-import { byText, commitLink, driftSuffix, driftText, notesOf, pendingText, rowName, runName, stackFlag } from './row-text.ts';
+import { byText, commitLink, contextOfRow, driftSuffix, driftText, notesOf, pendingText, rowName, runName, stackFlag } from './row-text.ts';
 import { hasDestructiveChanges, tally } from './tally.ts';
 
 /** GitHub refuses a body over 65,536 characters. */
@@ -66,7 +67,7 @@ export function renderDashboard(data: DashboardData, longest = maxDashboardLengt
   const text = sections.reduce((body, { state, title }) => withEmpty(body, title, byState[state] ?? [], left), placed);
   const hidden = parts.filter((part) => left.includes(part)).reduce((all, { rows: of = [] }) => all + of.length, 0);
   if (hidden === 0) return text.trimEnd();
-  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment>${stackFlag(data.at)}`)} or ${code(`lockkeeper drift --env <environment>${stackFlag(data.at)}`)} to see pending changes or drift.`;
+  return `${text.trimEnd()}\n\n> [!NOTE]\n> ${count(hidden, 'row')} omitted for length, but included in the counts. Run ${code(`lockkeeper plan --env <environment> --branch ${shellQuote(data.at.branch)}${stackFlag(data.at)}`)} or ${code(`lockkeeper drift --env <environment> --branch ${shellQuote(data.at.branch)}${stackFlag(data.at)}`)} to see pending changes or drift.`;
 }
 
 /** Space reserved for the notes about omitted rows. */
@@ -166,7 +167,7 @@ function headOf(row: Row, at: CommandTarget): string {
     case 'deploying':
       return `${name} · ${openText(open as NonNullable<Row['open']>)}`;
     case 'preview-failed':
-      return `${name} · ${code(failed?.code ?? '')} at ${commitLink(failed?.commit ?? '')}: ${prose(sentence(failed?.message ?? ''), 300)}${nextOf(failed, at)}`;
+      return `${name} · ${code(failed?.code ?? '')} at ${commitLink(failed?.commit ?? '')}: ${prose(sentence(failed?.message ?? ''), 300)}${nextOf(row, at)}`;
     case 'pending':
       return `${name} · ${pendingText(pending?.counts ?? {})}${driftSuffix(row)}${asOf(pending?.commit)}${approvalNote(open)}`;
     case 'drift':
@@ -179,8 +180,10 @@ function headOf(row: Row, at: CommandTarget): string {
 }
 
 /** The hint for a failed plan. Empty for an error code that this version does not know. */
-const nextOf = (failed: Row['failed'], { stack }: CommandTarget): string =>
-  failed === undefined || !Object.hasOwn(codes, failed.code) ? '' : ` **Next:** ${message(qualifyCommands(codes[failed.code].hint, false, stack))}`;
+const nextOf = ({ failed, ...row }: Row, at: CommandTarget): string =>
+  failed === undefined || !Object.hasOwn(codes, failed.code)
+    ? ''
+    : ` **Next:** ${message(qualifyCommands(codes[failed.code].hint, { ...contextOfRow(row, at), run: failed.run, line: failed.line ?? row.line }))}`;
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */
 const activityLabels: Readonly<Record<RunKind, (commit: string) => string>> = {

@@ -1,3 +1,4 @@
+import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { type DriftedResource, type Row, rowState } from '../../store/dashboard/row.ts';
 import { code } from '../text/escape.ts';
@@ -44,9 +45,14 @@ export function driftSuffix({ pending, drift }: Pick<Row, 'pending' | 'drift'>):
 /** The `--stack` flag for a suggested command, if there is an installation. */
 export const stackFlag = ({ stack }: CommandTarget): string => (stack === undefined ? '' : ` --stack ${shellQuote(stack)}`);
 
+/** The scope of a row, for suggested commands. */
+export function contextOfRow({ plan, environment, line }: Pick<Row, 'plan' | 'environment' | 'line'>, { branch, stack, plans }: CommandTarget): CommandContext {
+  return { environment, branch, stack, line, plan: plans && (plans.find(({ name }) => name === plan)?.path ?? plan) };
+}
+
 /** Notes shown under a row's name, such as a failed run or orphans. */
 export function notesOf(row: Row, at: CommandTarget): string[] {
-  const { environment, lastFailed, check, drift, pending, orphans, repaired, applied } = row;
+  const { lastFailed, check, drift, pending, orphans, repaired, applied } = row;
   const state = rowState(row);
   const notes: string[] = [];
   if (row.unsure && (state === 'pending' || state === 'drift'))
@@ -66,7 +72,7 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   if (orphans !== undefined) {
     const are = orphans === 1 ? 'is' : 'are';
     notes.push(
-      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Run ${code(`lockkeeper prune --env ${shellQuote(environment)} --branch ${shellQuote(at.branch)}${stackFlag(at)}`)} to list ${orphans === 1 ? 'it' : 'them'}.`,
+      `🧹 ${count(orphans, 'resource')} ${are} no longer in the plan. Run ${code(completeCommand('lockkeeper prune', contextOfRow(row, at)), 1000)} to list ${orphans === 1 ? 'it' : 'them'}.`,
     );
   }
   return notes;

@@ -17,7 +17,7 @@ import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc } from '../text/labels.ts';
 import { removalOf } from '../text/outcome.ts';
 import { type PlannedChange, plannedChanges } from '../text/planned-changes.ts';
-import { qualifyCommands } from '../text/qualify-commands.ts';
+import { placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import type { Block } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 
@@ -31,9 +31,7 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
   const items = request
     ? [
         ...destructiveChanges(report),
-        ...(report.frozen
-          ? [`- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`, on === 'comment', report.stack))}`]
-          : []),
+        ...(report.frozen ? [`- 🧊 ${message(qualifyCommands(`${freezeText(report.frozen)} ${freezeConsequenceText(report)}`, placeOf(report)))}`] : []),
         ...alreadyApplied(report),
         ...orphanNote(report),
         ...(approved === undefined ? [] : [`- Approved so far: ${prose(approved)}`]),
@@ -93,17 +91,20 @@ function alreadyApplied({ done = [] }: RunReport): string[] {
   ];
 }
 
-function approvalInstructions(digest: string, on: GitHubChannel, stack = '<stack>'): string {
-  const typed = `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`;
+const decisionCommands = (digest: string, stack: string | undefined): string =>
+  `run ${message(qualifyCommands(`\`lockkeeper approve ${digest}\` or \`lockkeeper reject ${digest}\``, { stack }))}`;
+
+function approvalInstructions(digest: string, on: GitHubChannel, stack: string | undefined): string {
+  const typed = decisionCommands(digest, stack);
   if (on === 'summary') return `Use the buttons on the commit’s Lockkeeper check, or ${typed}`;
   if (on === 'check') return `Press **Approve** or **Reject** above, or ${typed}`;
   return `Comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} here, use the buttons on the check, or ${typed}`;
 }
 
-function channelInstructions(channels: readonly ApprovalChannel[], digest: string, stack = '<stack>'): string {
+function channelInstructions(channels: readonly ApprovalChannel[], digest: string, stack: string | undefined): string {
   if (channels.length === 0) return `The environments of this run have no approval channel in common: change ${code('approval_channels')} in the policy`;
   const ways: Record<ApprovalChannel, string> = {
-    aws: `run ${code(`lockkeeper approve ${digest} --stack ${stack}`)} or ${code(`lockkeeper reject ${digest} --stack ${stack}`)}`,
+    aws: decisionCommands(digest, stack),
     check: 'press **Approve** or **Reject** on the check',
     comment: `comment ${code(`/lockkeeper approve ${digest}`)} or ${code(`/lockkeeper reject ${digest}`)} on the pull request`,
     dashboard: 'select the checkbox in the dashboard issue',

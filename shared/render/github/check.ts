@@ -1,3 +1,4 @@
+import { type CommandContext, completeCommand } from '../../model/run/complete-commands.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { hasSeparateCheck } from '../../model/run/run-kind.ts';
@@ -6,6 +7,7 @@ import { asciiJson, code, jsonBlock, plain, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { manualStepsSection } from '../text/manual-steps.ts';
 import { isUnapproved, outcomeOf, waitsForManualStep } from '../text/outcome.ts';
+import { qualifyReport } from '../text/qualify-commands.ts';
 import { shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { approvalSection, decisionsSection, replanSection } from './approval-sections.ts';
@@ -45,7 +47,8 @@ export type OpenCheck = Pick<Check, 'name' | 'title' | 'summary'>;
  * Renders the check for a paused or finished run: problems in the summary, then the lines and machine-readable JSON in the text.
  * @param note Markdown placed first, such as the response to a button click.
  */
-export function renderCheck(report: ShownReport, note = ''): Check {
+export function renderCheck(shown: ShownReport, note = ''): Check {
+  const report = qualifyReport(shown, shown.pullRequest !== undefined);
   const { glyph, title } = outcomeOf(report);
   const top = shorten(
     [approval, manualStepsSection, problemsSection, replanSection, notUndoneSection, alreadyAppliedSection, decisionsSection, keptSection].map((section) =>
@@ -88,12 +91,14 @@ export interface StillManaged {
   readonly scope: string;
   readonly commit: string;
   readonly ofPullRequest: boolean;
+  /** The scope and installation, for suggested commands. */
+  readonly at?: CommandContext;
   /** The resource keys in the ledger, by line. */
   readonly lines: readonly { readonly id: string; readonly keys: readonly string[] }[];
 }
 
 /** Renders the check for a commit that has no plan file while its scope still has a ledger. */
-export function renderStillManaged({ plan, environment, scope, commit, ofPullRequest, lines: managed }: StillManaged): Check {
+export function renderStillManaged({ plan, environment, scope, commit, ofPullRequest, at, lines: managed }: StillManaged): Check {
   const resources = managed.reduce((sum, line) => sum + line.keys.length, 0);
   const rows = managed.flatMap((line) => line.keys.map((key) => `- ${code(key)} (line ${code(line.id)})`));
   const rest = shorten([{ head: '\n', items: rows, tail: '', left: (n) => count(n, 'resource'), rank: 0 }], MAX_CHECK_TEXT_BYTES);
@@ -106,7 +111,8 @@ export function renderStillManaged({ plan, environment, scope, commit, ofPullReq
     commit,
     managed: resources,
   };
-  const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}. Run \`lockkeeper show\` for the full list.\n`;
+  const show = code(completeCommand('lockkeeper show', { ...at, environment, plan: plan.path }), 1000);
+  const left = rest.left.length === 0 ? '' : `\nOmitted for length: ${rest.left.join(', ')}. Run ${show} for the full list.\n`;
   return {
     name: checkName(plan.name, environment),
     title: resources === 0 ? 'No plan file' : `No plan file; ${count(resources, 'resource')} still managed`,

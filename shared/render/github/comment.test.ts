@@ -103,10 +103,10 @@ describe('the comment', () => {
 
   it('formats commands as code and times to the minute', () => {
     const message = 'edited at 2026-11-30T17:05:14.249Z; line `vars` would write over it';
-    const problem = { code: 'DRIFT_CHANGED', message, hint: 'Put it back: `lockkeeper reconcile vars --env production`.' } as const;
+    const problem = { code: 'DRIFT_CHANGED', message, hint: 'Put it back: `lockkeeper reconcile vars`.' } as const;
     const { body } = renderComment({ ...reportOf({ status: 'failed', lines: [lineOf('vars', { status: 'blocked', problem })] }), stack: 'releases' });
     expect(body).toContain('edited at 2026-11-30 17:05 UTC; line `vars` would write over it.');
-    expect(body).toContain('`lockkeeper reconcile vars --env production --stack releases`, or the comment `/lockkeeper reconcile vars`.');
+    expect(body).toContain('`lockkeeper reconcile vars --pr 42 --stack releases`, or the comment `/lockkeeper reconcile vars`.');
   });
 
   it('counts mixed changes and names every adopted resource', () => {
@@ -133,9 +133,7 @@ describe('the comment', () => {
   it('drops details for 300 lines but keeps the headline, errors and table', () => {
     const { body } = renderComment(reportOf({ status: 'failed', lines: manyLines(300, 3) }));
     expect(body.length).toBeLessThanOrEqual(MAX_COMMENT_LENGTH);
-    expect(body).toMatch(
-      /Omitted for length: the details of \d+ lines\. For the full output, run <code>lockkeeper receipt 5d41402abc4b --stack &lt;stack&gt;<\/code>/,
-    );
+    expect(body).toMatch(/Omitted for length: the details of \d+ lines\. For the full output, run `lockkeeper receipt 5d41402abc4b`/);
     expect(body.match(/refused number/g)).toHaveLength(3);
     expect(body.match(/^\| (✅|❌) /gm)).toHaveLength(300);
     expect(body.match(/<details>/g)?.length).toBe(body.match(/<\/details>/g)?.length);

@@ -3,7 +3,7 @@ import { code, message, prose } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { manualStepsSection } from '../text/manual-steps.ts';
 import { outcomeOf } from '../text/outcome.ts';
-import { qualifyCommands } from '../text/qualify-commands.ts';
+import { qualifyCommands, qualifyReport } from '../text/qualify-commands.ts';
 import { shorten } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { approvalSection, decisionsSection, type GitHubChannel, replanSection } from './approval-sections.ts';
@@ -42,7 +42,8 @@ export interface Comment {
  * Renders the pull request comment for a plan and environment. Deterministic. If it is too long, drops details, warnings, drift and table rows
  * in that order, and notes the omission.
  */
-export function renderComment(report: ShownReport, options: CommentOptions = {}): Comment {
+export function renderComment(shown: ShownReport, options: CommentOptions = {}): Comment {
+  const report = qualifyReport(shown, options.channel !== 'summary');
   const marker = options.marker ?? commentMarker(report.plan.name, report.environment);
   const blocks = [
     () => approvalSection(report, options.channel ?? 'comment'),
@@ -81,7 +82,7 @@ function pair(plan: string, environment: string): string {
 /** Says what was omitted and where to find it. Empty if everything fits. */
 export function omissionNote(left: readonly string[], { run, stack }: Pick<ShownReport, 'run' | 'stack'>): string {
   if (left.length === 0) return '';
-  const commands = qualifyCommands(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, false, stack);
+  const commands = qualifyCommands(`\`lockkeeper receipt ${run.slice(0, 12)}\` and \`lockkeeper log ${run.slice(0, 12)}\``, { stack });
   return `\nOmitted for length: ${left.join(', ')}. For the full output, run ${message(commands)}.\n`;
 }
 

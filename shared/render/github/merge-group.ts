@@ -1,4 +1,5 @@
 import type { Problem } from '../../errors/error.ts';
+import { completeCommand } from '../../model/run/complete-commands.ts';
 import { code } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
 import { everyProblem } from '../text/outcome.ts';
@@ -22,14 +23,14 @@ export const renderMissingInQueue = (path: string): QueueCheck => ({
 });
 
 export function renderInvalidInQueue(path: string, problem: Problem): QueueCheck {
-  const items = everyProblem(problem).map((each) => `- ${problemText(each)}`);
+  const items = everyProblem(problem).map((each) => `- ${problemText(each, { plan: path })}`);
   const { text, left } = shorten(
     [{ head: '\n', items, tail: '', left: (n) => `\nOmitted for length: ${count(n, 'error')}.\n`, rank: 0 }],
     MAX_CHECK_TEXT_BYTES,
   );
   return {
     title: 'The merged plan file is invalid',
-    summary: `${code(path)} is invalid in this merge group. Update the branch, run \`lockkeeper validate\`, and queue the pull request again.\n${text}${left.join('')}`,
+    summary: `${code(path)} is invalid in this merge group. Update the branch, run ${code(completeCommand('lockkeeper validate', { plan: path }), 1000)}, and queue the pull request again.\n${text}${left.join('')}`,
     conclusion: 'failure',
   };
 }

@@ -2,6 +2,7 @@ import { codes } from '../../errors/codes.ts';
 import type { Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Side } from '../../model/op/value.ts';
+import { completeCommands } from '../../model/run/complete-commands.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { isSkippedStack } from '../../model/run/report.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
@@ -24,7 +25,7 @@ import {
 } from '../text/labels.ts';
 import { everyProblem, failedLines, isProblemOf } from '../text/outcome.ts';
 import { countByChangeType, lineChanges } from '../text/planned-changes.ts';
-import { qualifyCommands } from '../text/qualify-commands.ts';
+import { type Place, placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import type { Block } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { sideMarkup } from '../text/side.ts';
@@ -34,7 +35,7 @@ import { valuesHintSentences } from '../text/values-hint.ts';
 export function problemsSection(report: ShownReport): Block {
   const bad = failedLines(report);
   const ofRun = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
-  const format = (problem: Problem) => problemText(problem, report.pullRequest !== undefined, report.stack);
+  const format = (problem: Problem) => problemText(problem, placeOf(report));
   const ofLines = bad.map((line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`);
   return {
     head: '\n',
@@ -53,7 +54,7 @@ export const notUndoneSection = (report: RunReport): Block =>
 /** Lists the changes that a run applied before it ended early. */
 export const alreadyAppliedSection = (report: ShownReport): Block =>
   list(
-    `**Already applied.** To remove the resources that this run created, run ${message(qualifyCommands(`\`${undoCommand(report)}\``, report.pullRequest !== undefined, report.stack))}:`,
+    `**Already applied.** To remove the resources that this run created, run ${message(qualifyCommands(`\`${undoCommand(report)}\``, placeOf(report)))}:`,
     report.stays ?? [],
     (n) => count(n, 'applied resource'),
     1,
@@ -104,7 +105,7 @@ export function driftSection(report: RunReport): Block {
 export function warningsSection(report: ShownReport): Block {
   return {
     head: '\n**Warnings**\n',
-    items: report.warnings.map((warning) => `- ${problemText(warning, false, report.stack)}`),
+    items: report.warnings.map((warning) => `- ${problemText(warning, { ...placeOf(report), comments: undefined })}`),
     tail: '',
     left: (n) => count(n, 'warning'),
     rank: 4,
@@ -136,10 +137,14 @@ const isBareDeletion = ({ kind, fields }: LineReport['changes'][number]): boolea
 
 const named = ({ changes }: LineReport): string => `${count(changes.length, 'resource')}, listed above`;
 
-export function problemText(problem: Problem, onPullRequest = false, stack?: string): string {
+/** A hint can hold three commands with their flags and comments. */
+const maxHintLength = 2000;
+
+/** Formats a problem with its next step. */
+export function problemText(problem: Problem, place: Place = {}): string {
   const { file, line, column } = problem.at ?? {};
   const at = file === undefined ? '' : ` at ${code(`${file}:${line}:${column}`)}`;
-  return `**${problem.code}**${at}: ${message(sentence(problem.message))} **Next:** ${message(qualifyCommands(problem.hint ?? codes[problem.code].hint, onPullRequest, stack))}`;
+  return `**${problem.code}**${at}: ${message(sentence(completeCommands(problem.message, place)))} **Next:** ${message(qualifyCommands(problem.hint ?? codes[problem.code].hint, place), maxHintLength)}`;
 }
 
 function list(title: string, entries: readonly string[], left: Block['left'], rank: number): Block {

@@ -153,7 +153,7 @@ describe('a closed approval card', () => {
     for (const part of [
       '❌ *production: Removal failed at db (PROVIDER_INVALID)',
       '`db` `PROVIDER_INVALID` refused',
-      '*Next:* Mend it, then `lockkeeper retry abc --stack releases`, or the comment `/lockkeeper retry`.',
+      '*Next:* Mend it, then `lockkeeper retry abc --stack releases`.',
       '🗑️ removed: `A, B`',
       '▫️ not applied: *delete* `HOST`',
       '✅ already applied: `STRIPE`',

@@ -96,11 +96,7 @@ export function openCard(report: ShownReport, card: OpenCard): ChatMessage {
       ...orphanBlocks(report),
       ...(stop ? [context(`⚠️ ${stopped(stop, report)}`)] : []),
       ...(report.frozen
-        ? [
-            context(
-              `🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), report.pullRequest !== undefined, report.stack), 600)}`,
-            ),
-          ]
+        ? [context(`🧊 ${message(freezeText(report.frozen), 400)} ${message(qualifyCommands(freezeConsequenceText(report), { stack: report.stack }), 600)}`)]
         : []),
       context(approvalStatus(report)),
       context(footer(report, card)),

@@ -9,7 +9,7 @@ import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
 import { everyProblem, failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
 import { lineChanges, plannedChanges } from '../text/planned-changes.ts';
-import { qualifyCommands } from '../text/qualify-commands.ts';
+import { qualifyReport } from '../text/qualify-commands.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { context, rowsThatFit, section, sections } from './block-kit.ts';
 import type { CardContext } from './card.ts';
@@ -59,7 +59,7 @@ function closed(
     text: fallback(`${report.environment} of ${nameOf(report)}: ${title}.`),
     blocks: [
       section(`${glyph} *${mrkdwn(report.environment, 60)}: ${mrkdwn(title)}*\n${sourceLine(report, card)}`, card.id),
-      ...problems(report),
+      ...problems(qualifyReport(report, false)),
       ...sections([...shown, ...more]),
       ...sections(rowsThatFit(decided, maxItems.decisions, maxLength.decisions)),
       context(footer(report, card)),
@@ -81,12 +81,12 @@ function resultRows(line: LineReport, report: ShownReport): string[] {
 function problems(report: ShownReport): ChatBlock[] {
   const bad = failedLines(report);
   const own = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
-  const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem, report)}`] : []));
-  const all = [...own.map((problem) => problemText(problem, report)), ...ofLines];
+  const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem)}`] : []));
+  const all = [...own.map((problem) => problemText(problem)), ...ofLines];
   const shown = rowsThatFit(all, maxItems.problems, maxLength.problems);
   const more = all.length > shown.length ? [`…and ${all.length - shown.length} more. See the check run.`] : [];
   return sections([...shown, ...more]);
 }
 
-const problemText = (problem: Problem, { pullRequest, stack }: ShownReport): string =>
-  `${code(problem.code)} ${message(problem.message, 300)}\n*Next:* ${message(qualifyCommands(problem.hint ?? codes[problem.code].hint, pullRequest !== undefined, stack), 500)}`;
+const problemText = (problem: Problem): string =>
+  `${code(problem.code)} ${message(problem.message, 300)}\n*Next:* ${message(problem.hint ?? codes[problem.code].hint, 1000)}`;

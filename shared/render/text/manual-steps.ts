@@ -1,7 +1,9 @@
+import { completeCommand } from '../../model/run/complete-commands.ts';
 import type { ManualTodo } from '../../model/run/report.ts';
 import { code, plain, preformatted, prose } from './escape.ts';
 import { count } from './labels.ts';
 import { acceptsConfirmation } from './outcome.ts';
+import { placeOf } from './qualify-commands.ts';
 import type { Block } from './shorten.ts';
 import type { ShownReport } from './shown-report.ts';
 
@@ -35,6 +37,6 @@ function todoText(line: string, manual: ManualTodo, report: ShownReport): string
   if (!acceptsConfirmation(report)) return `${head}${body}\nThis run has ended. Confirm the step in the next run.`;
   const comment = report.pullRequest === undefined ? '' : `, or comment ${code(`/lockkeeper confirm ${line}`)}`;
   const seen = manual.observable ? ' Each run also checks automatically whether the step is done.' : '';
-  const typed = `${manual.confirm ?? `lockkeeper confirm ${line}`} --stack ${report.stack ?? '<stack>'}`;
-  return `${head}${body}\nWhen the step is done, run ${code(typed)}${comment}.${seen}`;
+  const typed = completeCommand(manual.confirm ?? 'lockkeeper confirm <line>', { ...placeOf(report), line });
+  return `${head}${body}\nWhen the step is done, run ${code(typed, 1000)}${comment}.${seen}`;
 }

@@ -1,28 +1,41 @@
-import { describe, expect, it } from 'vitest';
-import { qualifyCommands } from './qualify-commands.ts';
+import { expect, it } from 'vitest';
+import { type Place, qualifyCommands } from './qualify-commands.ts';
 
-describe('qualifyCommands', () => {
-  it('adds --stack only to commands that accept it', () => {
-    expect(qualifyCommands('Type `lockkeeper reconcile env --env production --branch main`, or `lockkeeper validate`.', false)).toBe(
-      'Type `lockkeeper reconcile env --env production --branch main --stack <stack>`, or `lockkeeper validate`.',
-    );
-    expect(qualifyCommands('`lockkeeper approve abc --stack mine`', true)).toBe('`lockkeeper approve abc --stack mine`');
-  });
+const place: Place = { environment: 'staging', pullRequest: 4, plan: 'data/plan.yaml', run: '5d41402abc4b2a76', line: 'db', stack: 'releases' };
+const where = '--env staging --pr 4 --plan data/plan.yaml --stack releases';
 
-  it('adds the equivalent comment on a pull request', () => {
-    expect(qualifyCommands('`lockkeeper confirm invite --pr 4`', true)).toBe(
-      '`lockkeeper confirm invite --pr 4 --stack <stack>`, or the comment `/lockkeeper confirm invite`',
-    );
-    expect(qualifyCommands('`lockkeeper accept env --until 7d --reason "why" --pr 4`', true)).toContain('`/lockkeeper accept env until 7d why`');
-    expect(qualifyCommands('`lockkeeper plan --pr 4`', true)).toBe('`lockkeeper plan --pr 4 --stack <stack>`');
-  });
+it.each([
+  ['prune db', `prune db ${where}`],
+  ['forget <line>', `forget db ${where}`],
+  ['move db --to web', `move db --to web ${where}`],
+  ['move db --to data --plan web', 'move db --to data --plan web --env staging --pr 4 --stack releases'],
+  ['show', `show ${where}`],
+  ['show 3f2a9c81e4d0 --full', 'show 3f2a9c81e4d0 --full --stack releases'],
+  ['retry', 'retry 5d41402abc4b --stack releases'],
+  ['unfreeze <environment>', 'unfreeze staging --stack releases'],
+  ['doctor --stack <name>', 'doctor --stack releases'],
+  ['validate', 'validate --plan data/plan.yaml'],
+  ['apply --help', 'apply --help'],
+  ['accept db --until 7d --reason "see --pr 5"', `accept db --until 7d --reason "see --pr 5" ${where}`],
+])('completes `%s`, once', (written, completed) => {
+  expect(qualifyCommands(`Run \`lockkeeper ${written}\`.`, place)).toBe(`Run \`lockkeeper ${completed}\`.`);
+  expect(qualifyCommands(`Run \`lockkeeper ${completed}\`.`, place)).toBe(`Run \`lockkeeper ${completed}\`.`);
+});
 
-  it('covers every remote command and uses a known installation name', () => {
-    expect(qualifyCommands('`lockkeeper unfreeze production`, then `lockkeeper diff abc def`', true, 'releases')).toBe(
-      '`lockkeeper unfreeze production --stack releases`, then `lockkeeper diff abc def --stack releases`',
-    );
-    expect(qualifyCommands('`lockkeeper undo abc`', true, 'releases')).toBe('`lockkeeper undo abc --stack releases`, or the comment `/lockkeeper undo abc`');
-    // The pull request identifies the run, so the comment takes no run id.
-    expect(qualifyCommands('`lockkeeper retry abc`', true)).toContain('the comment `/lockkeeper retry`');
-  });
+it('quotes a line id for the shell, and offers no comment for it', () => {
+  expect(qualifyCommands('`lockkeeper adopt <line>`', { line: "kim's db", comments: 'all' })).toBe("`lockkeeper adopt 'kim'\\''s db'`");
+});
+
+it.each<[string, Place['comments'], string | undefined]>([
+  ['accept db --until 7d --reason "why"', 'all', '/lockkeeper accept db until 7d why'],
+  ['confirm db', 'all', '/lockkeeper confirm db'],
+  ['retry <run>', 'run', '/lockkeeper retry 5d41402abc4b'],
+  ['undo <run> --restore', 'run', '/lockkeeper undo 5d41402abc4b --restore'],
+  ['retry <run>', undefined, undefined],
+  ['prune db', 'run', undefined],
+  ['prune db --env production --branch main', 'all', undefined],
+  ['prune db --plan web', 'all', undefined],
+  ['plan', 'all', undefined],
+])('offers a comment for `%s` only where it does the same (%s)', (written, comments, comment) => {
+  expect(/or the comment `(.*)`/.exec(qualifyCommands(`\`lockkeeper ${written}\``, { ...place, comments }))?.[1]).toBe(comment);
 });

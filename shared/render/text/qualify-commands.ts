@@ -1,29 +1,39 @@
-/** Matches a CLI command in a hint. */
-const command = /`lockkeeper ([\w-]+)([^`]*)`/g;
-/** Commands that take `--stack`. Others, such as `validate`, only read local files. */
-const remoteCommands: ReadonlySet<string> = new Set(
-  'absorb accept adopt apply approve cancel confirm destroy diff drift freeze log plan prune receipt reconcile recover recreate reject retry runs show tool-output undo unfreeze unsaved-state withdraw'.split(
-    ' ',
-  ),
-);
-/** Commands that also work as pull request comments. */
-const commentCommands: ReadonlySet<string> = new Set('accept adopt approve cancel confirm prune reconcile recreate reject retry undo withdraw'.split(' '));
+/** Adapts suggested commands to GitHub and Slack, whose readers are on some other branch. */
+import { type CommandContext, commandSpan, completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
+import { completeReport, contextOfReport } from './complete-report.ts';
+import type { ShownReport } from './shown-report.ts';
 
-/** Adapts a hint for GitHub or Slack: adds `--stack` to its commands and, on a pull request, the equivalent comment. */
-export function qualifyCommands(hint: string, onPullRequest: boolean, stack = '<stack>'): string {
-  return hint.replaceAll(command, (whole, verb: string, rest: string) => {
-    if (!remoteCommands.has(verb) || / --(stack|sim|local)\b/.test(rest)) return whole;
-    const typed = `\`lockkeeper ${verb}${rest} --stack ${stack}\``;
-    return onPullRequest && commentCommands.has(verb)
-      ? `${typed}, or the comment \`/lockkeeper ${verb}${verb === 'retry' ? '' : toCommentArguments(rest)}\``
-      : typed;
-  });
+/** Where a message is shown. */
+export interface Place extends CommandContext {
+  /** The comment commands that work there: those that name a run or a digest, which any pull request accepts, or also those that name a line. */
+  readonly comments?: ShownReport['comments'];
 }
 
-/** Converts CLI arguments to comment syntax, where the pull request implies the scope and there are no flags. */
-const toCommentArguments = (args: string): string =>
-  args
-    .replaceAll(/ --(?:env|pr|branch|plan) (?:'[^']*'|\S+)/g, '')
-    .replace(' --until', ' until')
-    .replace(/ --reason "([^"]*)"/, ' $1')
-    .replace(' --reason', '');
+/** These name a run or a digest. */
+const runComments: ReadonlySet<string> = new Set('approve cancel reject retry undo withdraw'.split(' '));
+/** These act on the open pull request that they are posted on. */
+const lineComments: ReadonlySet<string> = new Set('accept adopt confirm prune reconcile recreate'.split(' '));
+
+export const placeOf = (report: ShownReport): Place => ({ ...contextOfReport(report), stack: report.stack, comments: report.comments });
+
+/** Completes every command in a report. Only an apply shows that its pull request is open. @param onPullRequest whether the reader can comment there. */
+export function qualifyReport(report: ShownReport, onPullRequest: boolean): ShownReport {
+  const comments = report.kind === 'apply' && report.pullRequest !== undefined ? 'all' : 'run';
+  return { ...completeReport(report, placeOf(report)), ...(onPullRequest && { comments }) };
+}
+
+/** Completes the commands in a hint, and adds the equivalent comment where there is one. */
+export const qualifyCommands = (hint: string, place: Place): string =>
+  completeCommands(hint, place).replaceAll(commandSpan, (whole, command: string) => {
+    const comment = commentFor(command, place);
+    return comment === undefined ? whole : `${whole}, or the comment \`${comment}\``;
+  });
+
+/** A comment has no flags, so a command about another scope or plan has no equivalent. */
+function commentFor(command: string, place: Place): string | undefined {
+  const [, verb = ''] = command.split(' ');
+  const isAccepted = runComments.has(verb) ? place.comments !== undefined : lineComments.has(verb) && place.comments === 'all';
+  const bare = command.replaceAll(/ --(?:env|pr|branch|plan|stack) (?:'[^']*'|\S+)/g, '');
+  if (!isAccepted || completeCommand(bare, place) !== command || /['<]/.test(bare)) return undefined;
+  return `/${bare.replace(' --until', ' until').replace(/ --reason "([^"]*)"/, ' $1')}`;
+}

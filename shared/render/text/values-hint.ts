@@ -1,5 +1,6 @@
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { shortDigest } from './approval-text.ts';
 import { qualifyCommands } from './qualify-commands.ts';
 import type { ShownReport } from './shown-report.ts';
@@ -23,13 +24,13 @@ export function valuesHint(report: RunReport, digest: string | undefined = repor
     ? 'Some values are not shown. List them under `drift.show` in lockkeeper.yaml, or read the complete diff:'
     : 'Read the complete diff:';
   if (digest !== undefined) return { text, commands: [`\`lockkeeper show ${shortDigest(digest)} --full\``] };
-  return { text, commands: lines.slice(0, maxCommands).map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${id}\``) };
+  return { text, commands: lines.slice(0, maxCommands).map(({ id }) => `\`lockkeeper tool-output ${report.run.slice(0, 12)} ${shellQuote(id)}\``) };
 }
 
 /** Formats {@link valuesHint} as one sentence for GitHub and Slack. Empty if there is no hint. */
 export function valuesHintSentences(report: ShownReport): string[] {
   const hint = valuesHint(report);
-  return hint ? [`${hint.text} ${qualifyCommands(hint.commands.join(', '), false, report.stack)}.`] : [];
+  return hint ? [`${hint.text} ${qualifyCommands(hint.commands.join(', '), { stack: report.stack })}.`] : [];
 }
 
 const hidesValues = ({ fields, as }: ShownChange): boolean =>

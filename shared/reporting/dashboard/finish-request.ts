@@ -1,9 +1,11 @@
 import { controlFormat } from '../../../events/control-format.ts';
 import type { Problem } from '../../errors/error.ts';
 import { hasEnded, isAwaitingApproval } from '../../model/phase/phase.ts';
+import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 import { problemText } from '../../render/github/sections.ts';
+import { completeProblem } from '../../render/text/complete-report.ts';
 import { prose } from '../../render/text/escape.ts';
 import { maskProblem } from '../../runtime/line-call.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -15,7 +17,11 @@ import { readRequesters } from './requesters.ts';
 import { rescanRow } from './rescan-after-run.ts';
 
 /** Ends a request as refused or expired, and stores the message for the requester. */
-export async function refuseDashboardRequest(ports: BasePorts & Pick<Ports, 'redactor'>, request: DashboardRequest, problem: Problem): Promise<void> {
+export async function refuseDashboardRequest(
+  ports: BasePorts & Pick<Ports, 'redactor' | 'stackName'>,
+  request: DashboardRequest,
+  problem: Problem,
+): Promise<void> {
   ports.log.info('dashboard request refused', { repository: request.repository, box: request.box, code: problem.code });
   await updateDashboardRequest(ports, request, { state: problem.code === 'EXPIRED' ? 'expired' : 'refused', say: requestResultText(ports, request, problem) });
 }
@@ -23,16 +29,22 @@ export async function refuseDashboardRequest(ports: BasePorts & Pick<Ports, 'red
 const checkboxLabels: Readonly<Record<DashboardRequest['box'], string>> = { apply: 'Apply', repair: 'Repair', rescan: 'Rescan all' };
 
 /** Formats a problem for the requester as masked Markdown. */
-function requestResultText(ports: Pick<Ports, 'redactor'>, { box, plan, environment, line }: DashboardRequest, problem: Problem): string {
+function requestResultText(
+  ports: Pick<Ports, 'redactor' | 'stackName'>,
+  { box, plan, environment, line }: DashboardRequest,
+  problem: Problem,
+  run?: Run,
+): string {
   const where = box === 'rescan' ? '' : ` of ${line === undefined ? '' : `stack **${prose(line)}** of `}**${prose(plan)}** in **${prose(environment)}**`;
-  return `${checkboxLabels[box]}${where}: ${problemText(maskProblem(ports, problem), false)}`;
+  const about = { ...(run && contextOfRun(run)), line, stack: ports.stackName };
+  return `${checkboxLabels[box]}${where}: ${problemText(completeProblem(maskProblem(ports, problem), about, run?.options))}`;
 }
 
 /**
  * Finishes a request once its run awaits approval or ends. Stores a message for the requester if there was a problem, and rescans the row if
  * the run did not succeed.
  */
-export async function finishDashboardRequest(ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor'>, tick: DashboardRequest): Promise<void> {
+export async function finishDashboardRequest(ports: BasePorts & Pick<Ports, 'codeHost' | 'redactor' | 'stackName'>, tick: DashboardRequest): Promise<void> {
   const run = tick.started === undefined ? undefined : await readRun(ports.table, tick.started);
   if (!run) return;
   if (isAwaitingApproval(run) && tick.state === 'working') return void (await updateDashboardRequest(ports, tick, { state: 'done', started: run.id }));
@@ -41,7 +53,7 @@ export async function finishDashboardRequest(ports: BasePorts & Pick<Ports, 'cod
   const state = run.outcome === 'complete' || run.outcome === 'partial' ? 'done' : run.outcome === 'expired' ? 'expired' : 'refused';
   if (state !== 'done' && isDashboardRun(run)) await rescanRow(ports, run);
   if (tick.state === state && problem === undefined) return;
-  await updateDashboardRequest(ports, tick, { state, started: run.id, ...(problem ? { say: requestResultText(ports, tick, problem) } : {}) });
+  await updateDashboardRequest(ports, tick, { state, started: run.id, ...(problem ? { say: requestResultText(ports, tick, problem, run) } : {}) });
 }
 
 /** The problem to report: the run's own, or that of its first failed line. */
@@ -50,9 +62,9 @@ async function problemOfRun({ table }: Pick<Ports, 'table'>, run: Run): Promise<
   if (outcome === 'complete') return warnings.find(({ code }) => code === 'DRIFT_GONE');
   if (outcome === 'partial') return undefined;
   if (problem) return problem;
-  const more = `Run \`lockkeeper show ${id.slice(0, 12)}\` for details.`;
+  const more = `Run \`lockkeeper receipt ${id.slice(0, 12)}\` for details.`;
   const failed = outcome === 'failed' ? firstFailure(await readLinesOfRound(table, run)) : undefined;
-  if (failed) return { ...failed.problem, message: `Line ${failed.line}: ${failed.problem.message}` };
+  if (failed) return { ...failed.problem, message: `Line ${failed.line}: ${failed.problem.message}`, details: { line: failed.line } };
   return { code: 'INTERNAL', message: `Run ${id.slice(0, 12)} ended with status ${outcome ?? 'unknown'}.`, hint: more };
 }
 

@@ -34,7 +34,7 @@ export async function loadDashboard(
     freezes: await freezesOf(ports, repository, rows),
     rescan: { run: rescanRun, digest: rescanDigest(repository.id) },
     ...(lastRescan ? { lastRescan: { at: lastRescan.at, ...(lastRescan.by ? { by: lastRescan.by.login } : {}) } } : {}),
-    at: { branch: repository.defaultBranch, ...(ports.stackName === undefined ? {} : { stack: ports.stackName }) },
+    at: { branch: repository.defaultBranch, plans: policy.plans, ...(ports.stackName === undefined ? {} : { stack: ports.stackName }) },
     ...(policy.dashboard.pictures === undefined ? {} : { pictures: policy.dashboard.pictures }),
   };
 }

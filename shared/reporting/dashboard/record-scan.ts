@@ -73,8 +73,9 @@ const involvesUnscannedLine = (pending: Pending | undefined, unscanned: Unscanne
 
 /** Clears an earlier plan failure only if every line was scanned. */
 function previewOf(before: RowContent, { lines, partial }: Findings, source: Source, unscanned: UnscannedLines): RowPatch {
-  const problem = lines.find(({ looked, failed }) => looked === 'failed' && failed?.step === 'preview')?.failed?.problem;
-  if (problem) return { failed: { ...source, code: problem.code, message: problem.message } };
+  const line = lines.find(({ looked, failed }) => looked === 'failed' && failed?.step === 'preview');
+  const problem = line?.failed?.problem;
+  if (problem) return { failed: { ...source, line: line.id, code: problem.code, message: problem.message } };
   return { failed: partial || unscanned.size > 0 ? before.failed : undefined };
 }
 

@@ -47,10 +47,11 @@ async function announce(
 async function notifyUsers(ports: Ports, run: Run, findings: Findings, newDrift: readonly LineFinding[]): Promise<boolean | undefined> {
   const { chat } = ports;
   const channel = run.slack?.channel;
+  const at = { stack: ports.stackName, plan: run.plan.path };
   let sent = false;
   if (chat && channel !== undefined) {
     await tryPublish(ports, run, async () => {
-      await postOnce(ports, chat, run, purpose, channel, slackDriftNotice(blockIdOf(run, purpose), findings, newDrift, ports.stackName));
+      await postOnce(ports, chat, run, purpose, channel, slackDriftNotice(blockIdOf(run, purpose), findings, newDrift, at));
       sent = true;
     });
     return sent;
@@ -58,7 +59,7 @@ async function notifyUsers(ports: Ports, run: Run, findings: Findings, newDrift:
   const issue = issueItemOf(await ports.table.get(issueKey(run.repository.id)))?.number;
   if (issue === undefined || !ports.codeHost.surfaces) return undefined;
   await tryPublish(ports, run, async () => {
-    const { marker, body } = renderDriftNotice(findings, newDrift, ports.stackName);
+    const { marker, body } = renderDriftNotice(findings, newDrift, at);
     await ports.codeHost.surfaces?.upsertComment(run.repository, issue, marker, body);
     sent = true;
   });

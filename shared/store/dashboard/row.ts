@@ -77,6 +77,8 @@ export interface Drift extends Difference {
 
 /** A planning failure, which leaves the pending changes unknown. */
 export interface FailedPreview extends Source {
+  /** The line that failed, if one did. */
+  readonly line?: string;
   readonly code: Code;
   /** Masked. */
   readonly message: string;

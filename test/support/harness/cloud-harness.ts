@@ -147,6 +147,7 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
       secrets: secretStores(secrets),
       bus: { publish: async (what, detail) => void log.push(JSON.stringify({ announced: what, ...detail })) },
       serves,
+      ...(options.stack !== 'embedded' && { stackName: 'lockkeeper' }),
     };
   }
 

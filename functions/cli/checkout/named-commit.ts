@@ -1,0 +1,43 @@
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { Context } from '../model/context.ts';
+import type { Selector } from '../model/input.ts';
+import { ciFacts } from './ci-variables.ts';
+import { withoutEmpty } from './facts.ts';
+import { git } from './git.ts';
+import { localGit } from './local-git.ts';
+import { pathInRepository } from './pushed.ts';
+import { normalizeFacts } from './ref-forms.ts';
+import { fileAt, findRemote, type Remote, remoteTip } from './remote.ts';
+
+/**
+ * For an installation: the latest pushed commit of the branch or pull request that the flags name, if the user has another branch checked out.
+ * Commands copied from a comment or a card are run like that. A commit chosen with `--sha`, by CI or by detaching HEAD is respected.
+ * @throws LockkeeperError CODE_HOST, CTX_NULL
+ */
+export async function namedCommit(selector: Selector, { environment, cwd }: Pick<Context, 'environment' | 'cwd'>): Promise<string | undefined> {
+  if (selector.sha || environment['LOCKKEEPER_CTX_SHA'] || ciFacts(environment).sha !== undefined) return undefined;
+  const { branch, pullRequest } = normalizeFacts(withoutEmpty({ branch: selector.branch, pullRequest: selector.pr }));
+  if (branch === undefined && !pullRequest) return undefined;
+  const checkedOut = (await localGit(cwd))?.facts.branch;
+  if (checkedOut === undefined || checkedOut === branch) return undefined;
+  const remote = await findRemote(cwd);
+  if (!pullRequest) return remoteTip(remote, branch ?? '');
+  const [own, head] = await Promise.all([remoteTip(remote, checkedOut), pullRequestHead(remote, pullRequest)]);
+  // On the pull request's own branch, commits that are not pushed must still be refused.
+  return own === head ? undefined : head;
+}
+
+async function pullRequestHead({ root, remote }: Remote, number: number): Promise<string | undefined> {
+  const listed = await git(root, 'ls-remote', remote, `refs/pull/${number}/head`);
+  return (listed.ok && listed.text.split(/\s/)[0]) || undefined;
+}
+
+/** Fetches a pushed commit and reads its plan file. @throws LockkeeperError GIT_FAILED */
+export async function fetchPlanFile(cwd: string, plan: string, commit: string): Promise<Buffer> {
+  const { root, remote } = await findRemote(cwd);
+  const fetched = await git(root, 'fetch', '--quiet', '--no-tags', '--no-write-fetch-head', remote, commit);
+  const text = await fileAt(root, commit, pathInRepository(root, cwd, plan));
+  if (text !== undefined) return Buffer.from(text);
+  const why = fetched.ok ? 'the commit has no such file' : fetched.stderr;
+  throw new LockkeeperError({ code: 'GIT_FAILED', message: `Cannot read ${plan} of commit ${commit.slice(0, 7)}: ${why}` });
+}

@@ -1,0 +1,78 @@
+/** Messages name a command briefly, as in `lockkeeper prune db` or `lockkeeper retry <run>`. This makes it runnable for a reader on any branch. */
+import type { Run } from './run.ts';
+import { defaultPlanPath, shellQuote } from './suggested-commands.ts';
+
+/** What a message is about. Unknown parts are left as the message wrote them. */
+export interface CommandContext {
+  readonly environment?: string | undefined;
+  readonly pullRequest?: number | undefined;
+  readonly branch?: string | undefined;
+  /** The value of `--plan`. */
+  readonly plan?: string | undefined;
+  readonly run?: string | undefined;
+  readonly line?: string | undefined;
+  readonly digest?: string | undefined;
+  readonly stack?: string | undefined;
+  readonly sim?: boolean | undefined;
+  readonly local?: boolean | undefined;
+  readonly stateDir?: string | undefined;
+}
+
+export function contextOfRun({ id, environment, pullRequest, branch, plan, question }: Run): CommandContext {
+  return { environment, pullRequest, branch, plan: plan.path, run: id, digest: question?.digest };
+}
+
+const verbs = (names: string): ReadonlySet<string> => new Set(names.split(' '));
+
+/** These act on one plan, environment and scope. */
+const scopeCommands = verbs('absorb accept adopt apply confirm destroy drift forget move plan prune reconcile recover recreate');
+/** These do so unless they name a run or a digest. */
+const scopeCommandsIfBare = verbs('receipt show');
+const installationCommands = verbs('doctor secrets setup');
+/** These use no state. Any command that is not listed in this file gets the flags that select the state. */
+const offlineCommands = verbs('completion init recipes schema validate');
+
+/** Matches a command in backticks, and captures it without them. */
+export const commandSpan = /`(lockkeeper [a-z][^`]*)`/g;
+
+/** Applies {@link completeCommand} to each command in backticks. */
+export const completeCommands = (text: string, context: CommandContext): string =>
+  text.replaceAll(commandSpan, (_, command: string) => `\`${completeCommand(command, context)}\``);
+
+/** Fills in placeholders and adds the missing flags. Idempotent. A command about another scope or plan must name it itself. */
+export function completeCommand(written: string, context: CommandContext): string {
+  const command = fillPlaceholders(written, context);
+  const [, verb = '', argument = '--'] = command.split(' ');
+  // A flag's name inside a quoted value is not a flag.
+  const unquoted = command.replace(/'[^']*'|"[^"]*"/g, '');
+  const unless = (names: string, flags: string): string => (new RegExp(` --(${names})(?![\\w-])`).test(unquoted) ? '' : flags);
+  if (unquoted.endsWith(' --help') || (verb === 'drift' && argument === 'ingest')) return command;
+  if (verb === 'validate') return command + unless('plan', planFlag(context));
+  if (offlineCommands.has(verb)) return command;
+  if (installationCommands.has(verb)) return command + unless('stack|sim', flag('stack', context.stack));
+  const isScoped = scopeCommands.has(verb) || (scopeCommandsIfBare.has(verb) && argument.startsWith('--'));
+  const where = isScoped ? unless('env|branch|pr', scopeFlags(context, verb)) + unless('plan', planFlag(context)) : '';
+  return command + where + unless('sim|local|stack|state-dir', stateFlags(context));
+}
+
+function fillPlaceholders(command: string, { run, line, digest, environment, stack }: CommandContext): string {
+  const values: Record<string, string | undefined> = { run: run?.slice(0, 12), line, digest: digest?.slice(0, 12), environment };
+  return command
+    .replace(/^lockkeeper retry(?=$| --)/, '$& <run>')
+    .replace(' --stack <name>', (whole) => flag('stack', stack) || whole)
+    .replace(/(?<= )<(run|line|digest|environment)>(?= |$)/g, (whole, name: string) => (values[name] ? shellQuote(values[name]) : whole));
+}
+
+/** `drift` has no default environment. */
+function scopeFlags({ environment, pullRequest, branch }: CommandContext, verb: string): string {
+  const env = environment === 'preview' && verb !== 'drift' ? '' : flag('env', environment);
+  return env + (pullRequest === undefined ? flag('branch', branch) : flag('pr', String(pullRequest)));
+}
+
+const planFlag = ({ plan }: CommandContext): string => (plan === defaultPlanPath ? '' : flag('plan', plan));
+
+/** The flags that select the installation, the simulator or the state folder, each after a space. */
+export const stateFlags = ({ sim, local, stateDir, stack }: CommandContext): string =>
+  `${sim ? ' --sim' : ''}${local ? ' --local' : ''}${stateDir === '.lockkeeper' ? '' : flag('state-dir', stateDir)}${flag('stack', stack)}`;
+
+const flag = (name: string, value: string | undefined): string => (value === undefined ? '' : ` --${name} ${shellQuote(value)}`);

@@ -1,0 +1,64 @@
+import { codes } from '../../errors/codes.ts';
+import type { Problem } from '../../errors/error.ts';
+import { isPlainMap } from '../../errors/quoted.ts';
+import { type CommandContext, completeCommand, completeCommands } from '../../model/run/complete-commands.ts';
+import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { scopeOwner } from '../../plan/scope.ts';
+
+/** The plan, environment, scope and run of a report. Older reports do not name the default branch. */
+export function contextOfReport(report: RunReport & { readonly branch?: string }): CommandContext {
+  const { environment, pullRequest, plan, run, question } = report;
+  const owner = scopeOwner(report.scope);
+  const branch = typeof owner === 'object' && 'branch' in owner ? owner.branch : report.branch;
+  return { environment, pullRequest, plan: plan.path, run, digest: question?.digest, ...(branch !== undefined && { branch }) };
+}
+
+/** Completes the commands in a problem and in those that it lists. A default hint is filled in if it suggests a command. */
+export function completeProblem(problem: Problem, context: CommandContext, run?: Pick<RunReport, 'ticked'>): Problem {
+  const { line, problems, ways } = problem.details ?? {};
+  const complete = (text: string): string =>
+    completeCommands(run?.ticked ? withoutRetry(text) : text, typeof line === 'string' ? { ...context, line } : context);
+  // A newer installation may report a code that this version does not know.
+  const hint = problem.hint ?? codes[problem.code]?.hint;
+  return {
+    ...problem,
+    message: complete(problem.message),
+    ...(hint?.includes('`lockkeeper ') && { hint: complete(hint) }),
+    ...(isPlainMap(ways) && {
+      details: {
+        ...problem.details,
+        ways: Object.fromEntries(Object.entries(ways).map(([name, command]) => [name, completeCommand(String(command), context)])),
+      },
+    }),
+    ...(Array.isArray(problems) && { details: { ...problem.details, problems: problems.map((one: Problem) => completeProblem(one, context, run)) } }),
+  };
+}
+
+/** A run that a dashboard checkbox started cannot be retried. */
+const withoutRetry = (text: string): string =>
+  text.replace(/\b([Rr])un `lockkeeper retry\b[^`]*`/g, (_, first: string) => `${first === 'R' ? 'Select' : 'select'} the dashboard checkbox again`);
+
+/** Completes the commands in every message of a report. */
+export function completeReport<Report extends RunReport>(report: Report, context: CommandContext): Report {
+  const { problem, warnings, drift, lines, kept, notUndone } = report;
+  const failed = lines.find((line) => line.problem !== undefined && line.problem.code === problem?.code);
+  return {
+    ...report,
+    ...(problem && { problem: completeProblem(problem, { ...context, line: failed?.id }, report) }),
+    warnings: warnings.map((warning) => completeProblem(warning, context, report)),
+    drift: drift.map((item) => ({ ...item, message: completeCommands(item.message, { ...context, line: item.line }) })),
+    lines: lines.map((line) => completeLine(line, { ...context, line: line.id }, report)),
+    kept: kept.map((text) => completeCommands(text, context)),
+    notUndone: notUndone.map((text) => completeCommands(text, context)),
+  };
+}
+
+function completeLine(line: LineReport, context: CommandContext, report: RunReport): LineReport {
+  const { problem, notes, manual } = line;
+  return {
+    ...line,
+    ...(problem && { problem: completeProblem(problem, context, report) }),
+    ...(notes && { notes: Object.fromEntries(Object.entries(notes).map(([name, text]) => [name, completeCommands(text, context)])) }),
+    ...(manual?.confirm !== undefined && { manual: { ...manual, confirm: completeCommand(manual.confirm, context) } }),
+  };
+}

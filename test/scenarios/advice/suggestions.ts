@@ -1,0 +1,77 @@
+/** Finds the commands that a text suggests, as a reader would copy them. */
+import { parseCommandLine } from '../../../functions/cli/command-line.ts';
+import type { Invocation } from '../../../functions/cli/model/input.ts';
+import type { HintFlags } from '../../../functions/cli/output/next-command.ts';
+import { runResult } from '../../../functions/cli/output/run-result.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+
+export interface Suggestion {
+  /** `lockkeeper …`, or `/lockkeeper …` for a comment. */
+  readonly command: string;
+  /** The words after the program's name, as a POSIX shell splits them. */
+  readonly argv: readonly string[];
+  /** The sentence that suggests it, without its commands. */
+  readonly sentence: string;
+  /** The reader has to do or wait for something first. */
+  readonly conditional: boolean;
+  /** The sentence says that resources are deleted or replaced. */
+  readonly announcesLoss: boolean;
+}
+
+const condition = /\b(then|after|when|once|if|otherwise|before you)\b/i;
+const loss = /\b(remov|delet|replac|revok|destroy|new value)/i;
+
+/** A command in backticks, or one that ends a terminal row, alone or after a label. */
+const commandPattern = /`(\/?lockkeeper [a-z-][^`\n]*)`|(?<=^ +|: | {2})(lockkeeper [a-z][^`\n]*)$/gm;
+
+/** The commands in plain text. Convert Markdown with {@link asRead} first. */
+export function suggestionsIn(text: string): Suggestion[] {
+  if (!text.includes('lockkeeper ')) return [];
+  const commands: string[] = [];
+  const prose = text.replaceAll(commandPattern, (_, quoted?: string, row?: string) => {
+    commands.push(quoted ?? row ?? '');
+    return quoted === undefined ? '␚.' : '␚';
+  });
+  // Only the terminal indents, to continue a sentence.
+  const sentences = prose.replaceAll(/\n +(?!- )/g, ' ').split(/(?<=[.!?])\s+|\n/);
+  const around = sentences.flatMap((sentence) => [...sentence.matchAll(/␚/g)].map(() => sentence.replaceAll('␚', '…').trim()));
+  return commands.map((command, at) => {
+    const sentence = around[at] ?? '';
+    return { command, argv: wordsOf(command).slice(1), sentence, conditional: condition.test(sentence), announcesLoss: loss.test(sentence) };
+  });
+}
+
+/** The commands that the CLI suggests for a report, in order and without repeats. For an installation, pass `{ stack }`. */
+export function suggestionsOf(report: RunReport, flags: Partial<HintFlags> = {}): Suggestion[] {
+  const result = runResult(report, { sim: false, local: false, stateDir: '.lockkeeper', ...flags });
+  const text = result.text({ paint: (_tone, words) => words, colour: false, width: Number.POSITIVE_INFINITY });
+  const all = suggestionsIn(`${text}\n${result.problem?.hint ?? ''}`);
+  return all.filter((one, at) => all.findIndex(({ command }) => command === one.command) === at);
+}
+
+const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&' };
+
+/** GitHub Markdown or Slack mrkdwn as it is displayed, without the plan author's instructions and the JSON for programs. */
+export const asRead = (markup: string): string =>
+  markup
+    .replaceAll(/<pre>.*?<\/pre>|```json.*?```|<!--.*?-->/gs, '')
+    .replaceAll(/<\/?code>/g, '`')
+    .replaceAll(/&(?:#(\d+)|(lt|gt|amp));/g, (_, number?: string, name = '') => (number ? String.fromCodePoint(Number(number)) : (entities[name] ?? '')));
+
+const wordsOf = (command: string): string[] =>
+  [...command.matchAll(/(?:'[^']*'|"[^"]*"|<[^<>]*>|\\.|\S)+/g)].map(([word]) =>
+    word.replaceAll(/'([^']*)'|"([^"]*)"|\\(.)/g, (_, single, double, escaped) => single ?? double ?? escaped),
+  );
+
+/** Building the parser is slow, and most commands are printed many times. */
+const parsed = new Map<string, Invocation | undefined>();
+
+/** Parses with the CLI's parser. Undefined for a command that only prints help. @throws LockkeeperError USAGE */
+export function invocationOf({ argv }: Pick<Suggestion, 'argv'>): Invocation | undefined {
+  const key = JSON.stringify(argv);
+  if (!parsed.has(key)) {
+    const line = parseCommandLine(argv, 'advice');
+    parsed.set(key, 'invocation' in line ? line.invocation : undefined);
+  }
+  return parsed.get(key);
+}
