@@ -176,6 +176,10 @@ export const codes = {
     'the resource was not deleted, because another scope or line uses it or may use it',
     'Remove the resource from the lines that use it first.',
   ),
+  PLAN_LEFT_BEHIND: note(
+    'a plan was removed from lockkeeper.yaml and still manages resources',
+    'Move the resources to another plan, or destroy or forget them.',
+  ),
   OWNED_BY_OTHER_SCOPE: line(
     'another scope, or another line of the plan, owns the resource',
     'Remove the resource from its current owner first, or use a different resource.',

@@ -16,6 +16,8 @@ import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
 import { closeEarly, failIfLedgerUnreadable } from '../lifecycle/finish/close-early.ts';
 import { finalizePlan, finalizeRun, readForFinalize } from '../lifecycle/finish/finalize.ts';
 import { verifyScopeReadable } from '../lifecycle/prepare/verify-ledger.ts';
+import { withDerivedUses } from '../lifecycle/transfer/derive-uses.ts';
+import { followMovesForRemoval } from '../lifecycle/transfer/follow-moves.ts';
 import { isPlanning, type Phase } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
 import { hasCrashed, isCancelled, isRechecking } from '../model/run/run.ts';
@@ -57,8 +59,8 @@ const workflows: Readonly<Record<RunKind, Workflow>> = {
   // mutation-point: plan.read-only
   plan: { prepare: inReadableScope(preparePlan), finalize: finalizePlan },
   apply: { prepare: inReadableScope(prepareApply), finalize: finalizeRun },
-  destroy: { prepare: inReadableScope(prepareDestroy), finalize: finalizeRun },
-  prune: { prepare: inReadableScope(preparePrune), finalize: finalizeRun },
+  destroy: { prepare: inReadableScope(afterMoves(prepareDestroy)), finalize: finalizeRun },
+  prune: { prepare: inReadableScope(afterMoves(preparePrune)), finalize: finalizeRun },
   drift: { prepare: prepareScan, finalize: finalizeScan },
   // A recovery has no line jobs and ends in its first step.
   recover: { prepare: recover, finalize: finalizeRun },
@@ -91,11 +93,18 @@ function inReadableScope(prepare: Step): Step {
   };
 }
 
+function afterMoves(prepare: Step): Step {
+  return async (ports, run) => {
+    const moved = await followMovesForRemoval(ports, run);
+    if (moved) await prepare(ports, moved);
+  };
+}
+
 /** Wraps a step that precedes the round's line jobs, so that a cancelled or crashed run ends instead. */
 function unlessStopped(step: Step): Step {
   return (ports, run) => {
     if (isCancelled(run)) return endCancelled(ports, run);
-    return hasCrashed(run) ? endCrashedPrepare(ports, run) : failIfLedgerUnreadable(ports, run, () => step(ports, run));
+    return hasCrashed(run) ? endCrashedPrepare(ports, run) : failIfLedgerUnreadable(ports, run, () => withDerivedUses(ports, run, () => step(ports, run)));
   };
 }
 

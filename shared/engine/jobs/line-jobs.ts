@@ -1,6 +1,6 @@
 import type { LinePhase } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
-import { isCancelled } from '../../model/run/run.ts';
+import { isCancelled, keepsResources } from '../../model/run/run.ts';
 import { kindOf, type RunKind } from '../../model/run/run-kind.ts';
 import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
 import { opOf } from '../../runtime/line-call.ts';
@@ -11,6 +11,7 @@ import { redeployRestored } from '../restore/redeploy.ts';
 import { applyStackLine } from '../stacks/apply.ts';
 import { hasBegunTool } from '../stacks/run.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
+import { applyLedgerOnly, planLedgerOnly } from './ledger-only.ts';
 import { runPlanJob } from './plan-job.ts';
 import { planRemovalLine } from './plan-removal.ts';
 import { runScanJob } from './scan-line.ts';
@@ -32,12 +33,17 @@ const removeLine: LineJob = async (ports, run, line, secrets) => {
   return { result: { changes: [], outputs: {}, status: 'skipped' } };
 };
 
+const unlessLedgerOnly =
+  (job: LineJob, ledgerOnly: LineJob): LineJob =>
+  (ports, run, ...rest) =>
+    (keepsResources(run) ? ledgerOnly : job)(ports, run, ...rest);
+
 /** The worker's part of each run kind: the job that handles one line, by phase. */
 const lineJobs: Readonly<Record<RunKind, Partial<Record<LinePhase, LineJob>>>> = {
   plan: { planning: runPlanJob },
   apply: { planning: runPlanJob, applying: applyLine, 'rolling-back': undoLine },
   destroy: { planning: planRemovalLine, applying: removeLine },
-  prune: { planning: planRemovalLine, applying: removeLine },
+  prune: { planning: unlessLedgerOnly(planRemovalLine, planLedgerOnly), applying: unlessLedgerOnly(removeLine, applyLedgerOnly) },
   drift: { planning: runScanJob },
   recover: {},
 };

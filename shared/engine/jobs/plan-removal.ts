@@ -22,6 +22,7 @@ import { removalFilter } from './undo-job.ts';
 /** Plans the removal of one line for approval, from the ledger and live state. Writes to neither, and needs no claim because it is safe to run twice (P1). */
 export async function planRemovalLine(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {
   if (run.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
+  if (line.spec.refusal) return { result: { ...emptyResult, status: 'blocked', problem: line.spec.refusal } };
   const scope = runScope(run);
   // Keep the lease alive while an approved plan is rechecked. If another run took it, the approval check finds out before anything is removed.
   if (isRechecking(run)) await enterLease(ports, scope, run.id);

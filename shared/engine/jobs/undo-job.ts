@@ -36,6 +36,7 @@ export async function runUndoJob(ports: WorkerPorts, run: Run, line: RunLine, se
   // mutation-point: undo.start
   const begun = line.spec.stack !== undefined && !rollingBack && (await hasBegunTool(ports, run, line));
   if (!rollingBack && !begun && line.spec.approved && (await isStale(ports, run))) return { result: { ...emptyResult, status: 'skipped', moved: true } };
+  if (line.spec.refusal) return { result: { ...emptyResult, status: 'destroy_failed', problem: line.spec.refusal } };
   const needs = await readDependencies(ports, run, line, new Set(rollingBack ? ['rolled_back'] : ['destroyed']));
   const blocked = needs.state === 'dead' ? needs.problem : undefined;
   // A dependant that stays blocks this line's deletions, but not its restores.

@@ -52,6 +52,14 @@ export async function leaveClaim({ ports, scope, ledger }: HoldContext, { claim,
   return (await saveClaim(ports, entry, claim, next)) !== undefined;
 }
 
+/** Reads the hold and leaves the claim, until no other write comes between the two. */
+export async function releaseHold(context: HoldContext, entry: Entry, handOver: (hold: Hold) => Hold = (hold) => hold): Promise<Hold> {
+  for (;;) {
+    const hold = await readHold(context, entry);
+    if (await leaveClaim(context, handOver(hold))) return hold;
+  }
+}
+
 /** The same hold for a resource that must outlive every user, because the line keeps or forgets it. */
 export function asAdopted({ entry: { original: _original, ...entry }, ...hold }: Hold): Hold {
   return { ...hold, entry: { ...entry, createdBy: 'adopted' } };

@@ -51,7 +51,7 @@ export async function undoLine(base: LedgerContext, only: (entry: Entry) => bool
 }
 
 /** The outcome stored by earlier attempts and rounds of this run. */
-export function previousUndoOutcome({ run, ledger: { told } }: LedgerContext): UndoOutcome {
+export function previousUndoOutcome({ run, ledger: { told } }: Pick<LedgerContext, 'run' | 'ledger'>): UndoOutcome {
   if (told?.run !== run.id) return { destroyed: [], kept: [], changedOutside: [] };
   const { run: _run, ...lists } = told;
   return lists;

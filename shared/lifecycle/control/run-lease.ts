@@ -10,6 +10,7 @@ import { grantLease, releaseLease, waitForLease } from '../../store/lease/lease.
 import { queueStep } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { freedStep, readRun, saveRun } from '../../store/runs/run-store.ts';
+import { busySeconds } from './busy-provider.ts';
 
 /** `tookOver` names the previous holder if its lease expired. */
 export interface HeldLease {
@@ -33,9 +34,7 @@ export const toHeldLease = ({ tenure, tookOver }: Extract<Grant, { granted: true
 /** Keeps one delayed message queued for the lease's expiry. SQS allows a delay of at most 900 s. */
 async function scheduleLeaseRetry(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids' | 'timing'>, run: Run, lease: Lease): Promise<void> {
   const now = ports.clock.now();
-  const { round, phase } = run;
-  const leaseWait = run.leaseWait?.round === round && run.leaseWait.phase === phase ? run.leaseWait : { round, phase, since: now };
-  limitLeaseWait(run.id, lease.holder, now - leaseWait.since);
+  const leaseWait = leaseWaitOf(run, lease.holder, now);
   const step = freedStep(run);
   const seconds = Math.min(900, Math.max(1, Math.ceil((lease.expiresAt + ports.timing.skew - now) / 1000) + 1));
   const hasMessage = run.waitsUntil !== undefined && run.waitsUntil > now;
@@ -43,6 +42,19 @@ async function scheduleLeaseRetry(ports: Pick<Ports, 'table' | 'queues' | 'clock
   if (hasMessage) return;
   await logEvent(ports, run, 'waiting for the lease', { detail: `held by ${lease.holder}` });
   await queueStep(ports, run, seconds);
+}
+
+/** Repeats the step in a few seconds, for a run that needs two leases and must hold neither while it waits. */
+export async function pollForLease(ports: Pick<Ports, 'table' | 'queues' | 'clock' | 'ids'>, run: Run, { holder }: Lease): Promise<void> {
+  const leaseWait = leaseWaitOf(run, holder, ports.clock.now());
+  if (await saveRun(ports, run, { step: freedStep(run), leaseWait })) await queueStep(ports, run, busySeconds(run.id, '', ports.clock.now() - leaseWait.since));
+}
+
+/** @throws LockkeeperError LOCK_HELD once the run has waited too long. */
+function leaseWaitOf({ id, round, phase, leaseWait }: Run, holder: string, now: number): NonNullable<Run['leaseWait']> {
+  const wait = leaseWait?.round === round && leaseWait.phase === phase ? leaseWait : { round, phase, since: now };
+  limitLeaseWait(id, holder, now - wait.since);
+  return wait;
 }
 
 /** Releases the lease and wakes the newest waiting run. The others wake through their own delayed messages (P3). */

@@ -1,7 +1,7 @@
 import { entryCalls } from '../../engine/apply/entry-call.ts';
 import { resolveIntents } from '../../engine/apply/intents.ts';
-import type { Hold, HoldContext } from '../../engine/remove/release.ts';
-import { leaveClaim, readHold } from '../../engine/remove/release.ts';
+import type { Hold } from '../../engine/remove/release.ts';
+import { releaseHold } from '../../engine/remove/release.ts';
 import { LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../model/ledger/entry.ts';
@@ -59,18 +59,18 @@ export async function resolveScopeIntents(
 
 /** Marks undeclared entries as orphans and drops those that need no removal. */
 export async function markOrphans(
-  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools' | 'registry'>,
   run: Run,
   tenure: Tenure,
   ledger: readonly LedgerLine[],
   lines: readonly RunLine[],
 ): Promise<{ ledger: LedgerLine[]; drift: readonly DriftItem[] }> {
-  const found = findOrphans(ledger, lines);
+  const found = findOrphans(ports, run, ledger, lines);
   const settled = await inBatches(ledger, async (line) => {
     const next = found.entries.get(line.line);
     return next ? replaceEntries(ports, run, tenure, line, next) : line;
   });
-  return { ledger: settled, drift: findOrphans(settled, lines).drift };
+  return { ledger: settled, drift: findOrphans(ports, run, settled, lines).drift };
 }
 
 async function replaceEntries(
@@ -85,7 +85,7 @@ async function replaceEntries(
   const context = { ports, run, scope, ledger: line };
   const holds = await inBatches(
     line.entries.filter((entry) => !kept.has(identityHash(entry))),
-    (entry) => releaseUndeclared(context, entry),
+    (entry) => releaseHold(context, entry),
   );
   const inherited = holds.flatMap(orphansOf);
   const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries: [...next, ...inherited] });
@@ -95,13 +95,6 @@ async function replaceEntries(
 
 /** A use that was handed its resource meanwhile has something to remove after all, so it stays as an orphan. */
 const orphansOf = ({ owns, heir, entry }: Hold): Entry[] => (owns && !heir ? orphaned(entry) : []);
-
-async function releaseUndeclared(context: HoldContext, entry: Entry): Promise<Hold> {
-  for (;;) {
-    const hold = await readHold(context, entry);
-    if (await leaveClaim(context, hold)) return hold;
-  }
-}
 
 /**
  * Deletes empty ledger lines once the run is final; any earlier, its own approval check would see a state change (P7). Lines still in the plan

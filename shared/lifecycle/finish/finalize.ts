@@ -46,7 +46,7 @@ export async function finalizePlan(ports: Ports, run: Run): Promise<void> {
   // A plan holds no lease, so its view of the ledger has no order to keep.
   const [{ lines: planned }, ledger] = await together([loadMaskedLines(ports, run), readLedger(ports.table, runScope(run))]);
   const lines = blockConflictingLines(planned);
-  const { drift } = findOrphans(ledger, lines);
+  const { drift } = findOrphans(ports, run, ledger, lines);
   const report = ports.redactor.maskJson(
     buildReport(run, { status: roundStatus(run, lines), lines, inputs: planInputs(ports, lines), managed: 0, finishedAt: iso(ports), drift }),
   );

@@ -36,7 +36,13 @@ export async function resolveAccounts(
   );
 }
 
-async function resolveAccount(ports: Pick<Ports, 'registry' | 'bindOp'>, run: Run, line: ActiveLine, secrets: SecretSet): Promise<Account | undefined> {
+/** Undefined if the provider refuses or fails. */
+export async function resolveAccount(
+  ports: Pick<Ports, 'registry' | 'bindOp'>,
+  run: Run,
+  line: Pick<ActiveLine, 'id' | 'adapter' | 'op' | 'provider'>,
+  secrets: SecretSet,
+): Promise<Account | undefined> {
   const op = opOf(ports, line);
   try {
     const provider = line.provider as LineSpec['provider'];

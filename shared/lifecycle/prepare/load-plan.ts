@@ -119,5 +119,5 @@ export async function loadPlanOrEndRun(ports: Ports, run: Run, beforeEnd?: (prob
 }
 
 /** Plan and policy errors end the run. Infrastructure errors are retried. */
-const endsTheRun = (problem: Problem): boolean =>
+export const endsTheRun = (problem: Problem): boolean =>
   !['INTERNAL', 'CODE_HOST', 'STORE_UNREACHABLE'].includes(problem.code) && !problem.code.startsWith('PROVIDER_');

@@ -28,6 +28,7 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { closeEarly } from '../finish/close-early.ts';
 import { resolveAccounts } from './accounts.ts';
+import { keepDefaultNames } from './default-names.ts';
 import type { LoadedPlan } from './load-plan.ts';
 import { withPreflight } from './preflight.ts';
 import { stackLinks, stackSecrets, withRunSource, withStacks } from './prepare-stacks.ts';
@@ -61,7 +62,8 @@ export async function prepareLines(
   const accounts = await resolveAccounts(ports, run, inspected, secrets);
   const links = stackLinks(ports, loaded.lines);
   const places = new Set<string>();
-  const lines = loaded.lines.map((line, order): PhaseLine => {
+  const named = await keepDefaultNames(ports, run, loaded.lines, tenure && ledger);
+  const lines = named.map((line, order): PhaseLine => {
     const why = deferred.get(line.id);
     const shows = shownPaths(environmentPolicy(loaded.policy, run.environment).drift, line);
     const ignores = ignoreRulesForLine(line.id, environmentPolicy(loaded.policy, run.environment).drift.ignore);

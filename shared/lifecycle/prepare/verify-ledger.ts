@@ -7,14 +7,12 @@ import { scopeFlagsOf } from '../../model/run/suggested-commands.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { latestKey, parseReceipt } from '../../store/receipts/chain.ts';
+import { readLatestReceipt } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
 import { scopePath } from '../../table/keys.ts';
 
-async function newestReceipt(ports: Pick<Ports, 'objects'>, run: Run): Promise<LatestReceipt | undefined> {
-  const stored = await ports.objects.get(latestKey(scopePath(runAddress(run))));
-  return stored && parseReceipt(stored.body);
-}
+const newestReceipt = ({ objects }: Pick<Ports, 'objects'>, run: Run): Promise<LatestReceipt | undefined> =>
+  readLatestReceipt(objects, scopePath(runAddress(run)));
 
 /**
  * Checks that the scope's latest receipt, head and ledger are readable, so damaged or missing state is never mistaken for an empty scope.

@@ -5,9 +5,10 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { type Claim, moveClaim, readClaim } from '../../store/lease/claim.ts';
+import { type Claim, isSameHolder, isUser, readClaim, saveClaim, withoutMark } from '../../store/lease/claim.ts';
 import { createLedgerLine, LedgerConflict, maxLineBytes, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { consumeOverride, copyOverride, readOverrides } from '../../store/overrides/override.ts';
+import { inBatches } from '../../table/in-batches.ts';
 
 export interface LeasedScope {
   readonly scope: string;
@@ -26,47 +27,50 @@ export interface Transfer {
 /** One-time actions have no claim and move with their line. */
 interface TransferItem {
   readonly entry: Entry;
-  readonly claim?: Claim;
+  readonly claim: Claim | undefined;
+}
+
+/** What to move, if not the whole line under its own id. */
+export interface LinePart {
+  /** The entries, as the target should record them. */
+  readonly entries?: readonly Entry[];
+  readonly as?: string;
+  /** Stored with the source line, so that its run can report the transfer after a crash. */
+  readonly told?: NonNullable<LedgerLine['told']>;
 }
 
 /**
- * Moves a ledger line's entries to the same line of another scope (P4): copies overrides, copies entries, moves claims, then deletes the
+ * Moves a ledger line's entries and uses to another scope (P4): copies overrides, copies entries, moves claims, then deletes the
  * originals. In this order, the line that a claim names always holds the entry; the other entry is a copy that is never written or destroyed.
  * Safe to repeat after a crash.
  * @returns the number of entries moved.
  * @throws RetryLater near the deadline, or a conflict error after a concurrent write.
  */
-export async function transferLine(job: Transfer, old: LedgerLine): Promise<number> {
-  const items = await transferableEntries(job, old);
+export async function transferLine(job: Transfer, old: LedgerLine, { entries = old.entries, as = old.line, told }: LinePart = {}): Promise<number> {
+  const items = await inBatches(
+    entries,
+    async (entry): Promise<TransferItem> => ({ entry, claim: isOneTimeEntry(entry) ? undefined : await readClaim(job.ports, entry) }),
+  );
   if (items.length === 0) return 0;
-  const overrides = await readOverrides(job.ports.table, job.from.scope, old.line);
-  for (const override of overrides) await copyOverride(job.ports, override, job.to.scope);
+  const overrides = entries.length < old.entries.length ? [] : await readOverrides(job.ports.table, job.from.scope, old.line);
+  for (const override of overrides) await copyOverride(job.ports, { ...override, line: as }, job.to.scope);
   // mutation-point: transfer.copy-entries
-  if (!(await copyInto(job, old, items))) return 0;
+  if (!(await copyInto(job, old, items, as))) return 0;
   // mutation-point: transfer.swap-claims
-  for (const one of items) await transferClaim(job, one, old.line);
-  await removeOriginals(job, old, items);
+  for (const one of items) await transferClaim(job, one, old.line, as);
+  await removeOriginals(job, old, items, told);
   for (const override of overrides) await consumeOverride(job.ports, job.from.scope, job.run, override);
   return items.length;
 }
 
-/** Includes entries whose claim an interrupted attempt has already moved. */
-async function transferableEntries({ ports, from, to }: Transfer, { line, entries }: LedgerLine): Promise<TransferItem[]> {
-  const oneTimeEntries = entries.filter(isOneTimeEntry).map((entry) => ({ entry }));
-  const resources = entries.filter((entry) => !isOneTimeEntry(entry));
-  const claimed = await Promise.all(resources.map(async (entry) => ({ entry, claim: await readClaim(ports, entry) })));
-  const items = claimed.flatMap(({ entry, claim }) => (claim && claim.line === line && [from.scope, to.scope].includes(claim.scope) ? [{ entry, claim }] : []));
-  return [...items, ...oneTimeEntries];
-}
-
 /** Returns false if the entries do not fit in the target item. A copy whose claim has already moved is newer than its original and is kept. */
-async function copyInto(job: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<boolean> {
-  const { ports, to, run, guard } = job;
-  const line = await ensureTargetLine(job, old);
+async function copyInto(job: Transfer, old: LedgerLine, items: readonly TransferItem[], as: string): Promise<boolean> {
+  const { ports, from, to, run, guard } = job;
+  const line = await ensureTargetLine(job, { ...old, line: as });
   const held = new Map(line.entries.map((entry) => [identityHash(entry), entry]));
   for (const { entry, claim } of items) {
     const { takenFrom: _half, ...copy } = entry;
-    const isNewer = (claim === undefined || claim.scope === to.scope) && held.has(identityHash(entry));
+    const isNewer = !isSameHolder(claim, { scope: from.scope, line: old.line }) && held.has(identityHash(entry));
     if (!isNewer) held.set(identityHash(entry), copy);
   }
   const entries = [...held.values()];
@@ -90,15 +94,22 @@ async function ensureTargetLine({ ports, to, run, guard }: Transfer, old: Ledger
   return created;
 }
 
-async function transferClaim({ ports, to, guard }: Transfer, { entry, claim }: TransferItem, line: string): Promise<void> {
-  if (claim === undefined || claim.scope === to.scope) return;
+/** Replaces the old line in the claim, as owner or as user. An interrupted attempt may have done so already. */
+async function transferClaim({ ports, from, to, guard }: Transfer, { entry, claim }: TransferItem, line: string, as: string): Promise<void> {
+  const [before, after] = [
+    { scope: from.scope, line },
+    { scope: to.scope, line: as },
+  ];
+  if (!claim || !(isSameHolder(claim, before) || isUser(claim, before))) return;
   guard.beforeWrite(ports.timing.storeTimeout);
-  if (!(await moveClaim(ports, entry, claim, line, to.scope))) throw new LedgerConflict(`the claim on ${entry.key} was changed by another run`);
+  const users = (claim.users ?? []).map((user) => (isSameHolder(user, before) ? after : user));
+  const next = isSameHolder(claim, before) ? { ...withoutMark(claim), ...after } : { ...claim, users };
+  if (!(await saveClaim(ports, entry, claim, next))) throw new LedgerConflict(`the claim on ${entry.key} was changed by another run`);
 }
 
-async function removeOriginals({ ports, from, run, guard }: Transfer, old: LedgerLine, items: readonly TransferItem[]): Promise<void> {
+async function removeOriginals({ ports, from, run, guard }: Transfer, old: LedgerLine, items: readonly TransferItem[], told: LinePart['told']): Promise<void> {
   guard.beforeWrite(ports.timing.storeTimeout);
   const gone = new Set(items.map(({ entry }) => identityHash(entry)));
   const entries = old.entries.filter((entry) => !gone.has(identityHash(entry)));
-  await saveLedgerLine(ports, from.scope, from.tenure, run, old, { entries });
+  await saveLedgerLine(ports, from.scope, from.tenure, run, old, { entries, ...(told && { told }) });
 }

@@ -1,5 +1,6 @@
 import { RetryLater } from '../../errors/retry-later.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
+import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -94,7 +95,13 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
   const managed = countManaged(ledger);
   const problem = { code: 'SUPERSEDED', message: `Pull request #${run.pullRequest} took over what ${from.scope} managed.` } as const;
   const report = buildReport(run, { status: 'superseded', lines: [], managed, finishedAt: new Date(ports.clock.now()).toISOString(), problem });
-  const receipt = { ...ports.redactor.maskJson({ ...report, scope: from.scope }), fence: tenure.fence, ledger, history: head.history, supersededBy: run.scope };
+  const receipt = {
+    ...ports.redactor.maskJson({ ...report, scope: from.scope }),
+    fence: tenure.fence,
+    ledger: ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) })),
+    history: head.history,
+    supersededBy: run.scope,
+  };
   if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost') throw new RetryLater(`the lease of ${from.scope} expired`, 1);
   const supersededBy = { scope: run.scope, run: run.id, round: run.round, at: receipt.finishedAt, told: true } as const;
   await saveHead(ports, scope, tenure, head, { ...finalizedBy(head, run.id, tenure.fence), receipt: receiptKey(path, run.id, run.round), supersededBy });

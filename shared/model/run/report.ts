@@ -202,6 +202,10 @@ export interface RunReport {
   readonly undoes?: string;
   /** The undo also restores that run's updates; `notUndone` names those it could not. */
   readonly restores?: true;
+  /** The prune is a `forget`. `kept` lists the resources. */
+  readonly forgets?: true;
+  /** The prune is a `move` to the plan of this name. `kept` lists the resources. */
+  readonly movesTo?: string;
   readonly recovery?: Recovery;
   /** The dashboard request that started the run: checkbox, digest and first requester. */
   readonly ticked?: Pick<RequestedChanges, 'box' | 'digest' | 'by' | 'at'>;

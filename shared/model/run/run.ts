@@ -186,6 +186,8 @@ export interface Run {
   readonly watched?: true;
   /** Plans only: the scope whose ledger entries an apply would take over. */
   readonly predecessor?: string;
+  /** The other plan's scope during a transfer, so that a retry writes its receipt and releases its lease. */
+  readonly transferring?: string;
   readonly startedAt: string;
   /** When the sweep may start another round by itself (a provider's pause, a failed destroy), epoch ms. */
   readonly resumeAt?: number;
@@ -231,6 +233,9 @@ export function parseRun(item: Item): Run {
   );
   return item as unknown as Run;
 }
+
+/** Whether the run is a `forget` or `move`, which changes only the ledger. */
+export const keepsResources = ({ options }: Pick<Run, 'options'>): boolean => options.forget === true || options.moveTo !== undefined;
 
 export const isCancelled = ({ stopping }: Pick<Run, 'stopping'>): boolean => stopping?.cause === 'cancelled';
 

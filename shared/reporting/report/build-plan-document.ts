@@ -4,6 +4,7 @@ import { type PlanDocument, type PlanDrift, type PlannedLine, planFormat, storeP
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { Run } from '../../model/run/run.ts';
+import { keepsResources } from '../../model/run/run.ts';
 import { isRemoval } from '../../model/run/run-kind.ts';
 import type { LineSpec, RunLine } from '../../model/run/run-line.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -15,7 +16,7 @@ export async function buildAndStorePlan(
   run: Run,
   lines: readonly RunLine[],
 ): Promise<{ document: PlanDocument; digest: string }> {
-  const document = buildPlanDocument(run, await readPlanState(ports, run), lines, (spec) => groupOf(ports, run, spec));
+  const document = buildPlanDocument(run, await readPlanState(ports, run), lines, (spec) => (keepsResources(run) ? undefined : groupOf(ports, run, spec)));
   return { document, digest: await storePlan(ports.objects, document) };
 }
 
@@ -79,5 +80,5 @@ function keptPaths({ params }: Pick<LineSpec, 'params'>): string[] {
   return below(params as PlanValue, '').sort();
 }
 
-/** These follow from the plan file and scope, which the digest binds already. Listing them would void approvals that were requested before they existed. */
-const outsideDigest: ReadonlySet<string> = new Set(['VALUE_AMBIGUOUS', 'PASSWORD_IN_URL', 'HOST_NAME_INVALID']);
+/** These follow from the plan file and scope, which the digest binds already, or concern another plan. Listing them would void approvals that were requested before they existed. */
+const outsideDigest: ReadonlySet<string> = new Set(['VALUE_AMBIGUOUS', 'PASSWORD_IN_URL', 'HOST_NAME_INVALID', 'PLAN_LEFT_BEHIND']);

@@ -170,6 +170,8 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     ...(run.honoured?.head ? { head: run.honoured.head } : {}),
     ...(run.options.undo === undefined ? {} : { undoes: run.options.undo }),
     ...(run.options.restore && { restores: true }),
+    ...(run.options.forget && { forgets: true }),
+    ...(run.options.moveTo && { movesTo: run.options.moveTo.plan.name }),
     ...dashboardRequestFields(run),
     ...(run.tookOver === undefined ? {} : { tookOver: run.tookOver }),
     managed: input.managed,

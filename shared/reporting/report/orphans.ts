@@ -1,8 +1,13 @@
+import type { Declaration } from '../../engine/jobs/declaration.ts';
+import { declarationOf, declaresKey, mayDeclare } from '../../engine/jobs/declaration.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { type Entry, isOneTimeEntry, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
+import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
+import { contextOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
 
 export interface Orphans {
   /** New content of the ledger lines that change, by line. */
@@ -15,20 +20,30 @@ const observed: ReadonlySet<string> = new Set(['applied', 'unchanged', 'create',
 
 /**
  * Finds ledger entries that the plan no longer declares. They become orphans and stay until explicitly removed. A line that did not run keeps
- * its entries. Pure.
+ * its entries, and those of a removed line that it may be the new name of. Pure.
  */
-export function findOrphans(ledger: readonly LedgerLine[], lines: readonly RunLine[]): Orphans {
+export function findOrphans(ports: Pick<Ports, 'registry'>, run: Run, ledger: readonly LedgerLine[], lines: readonly RunLine[]): Orphans {
   const byId = new Map(lines.map((line) => [line.spec.id, line]));
   const entries = new Map<string, readonly Entry[]>();
   const drift: DriftItem[] = [];
+  let unfinished: readonly Declaration[] | undefined;
+  const recordedBy = (id: string): readonly Entry[] => ledger.find(({ line }) => line === id)?.entries ?? [];
+  const isAwaited = (entry: Entry): boolean => unfinished?.some((one) => declaresKey(one, entry) || mayDeclare(one, recordedBy(one.line), entry)) === true;
   for (const line of ledger) {
-    const unwanted = unwantedIn(line, byId.get(line.line));
-    if (unwanted.size === 0) continue;
+    const undeclared = unwantedIn(line, byId.get(line.line));
+    if (undeclared.size === 0) continue;
+    unfinished ??= unfinishedLines(ports, run, lines);
+    const unwanted = new Set(line.entries.filter((entry) => undeclared.has(identityHash(entry)) && !isAwaited(entry)).map(identityHash));
     const next = line.entries.flatMap((entry) => (unwanted.has(identityHash(entry)) ? orphaned(entry) : [entry]));
     drift.push(...next.filter((entry) => entry.orphan).map((entry) => orphanDrift(line, entry)));
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
   return { entries, drift };
+}
+
+function unfinishedLines(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly RunLine[]): Declaration[] {
+  const unfinished = lines.filter(({ spec, applied, result }) => !spec.redeploy && !observed.has((applied ?? result)?.status ?? ''));
+  return unfinished.map(({ spec }) => declarationOf(ports, contextOf(run), spec));
 }
 
 function unwantedIn(line: LedgerLine, ran: RunLine | undefined): ReadonlySet<string> {

@@ -29,7 +29,7 @@ export async function storeRequestReport(
   const ledger = await readLedger(ports.table, runScope(run));
   const done = run.round > 1 ? writtenBy(run.id, ledger) : [];
   // Show approvers the resources that this plan will orphan.
-  const drift = isRemoval(run.kind) ? [] : findOrphans(ledger, lines).drift;
+  const drift = isRemoval(run.kind) ? [] : findOrphans(ports, run, ledger, lines).drift;
   const planned = buildReport(run, {
     status: 'awaiting',
     lines,

@@ -10,6 +10,25 @@ import type { LatestReceipt, Receipt } from './receipt.ts';
 export const receiptKey = (path: string, run: string, round: number): string => `receipts/${path}/${run}-${round}.json`;
 export const latestKey = (path: string): string => `receipts/${path}/latest.json`;
 
+/** @throws LockkeeperError RECEIPT_CORRUPT, RECEIPT_VERSION. */
+export async function readLatestReceipt(objects: Objects, path: string): Promise<LatestReceipt | undefined> {
+  const stored = await objects.get(latestKey(path));
+  return stored && parseReceipt(stored.body);
+}
+
+/** A scope's readable receipts, newest first. Older ones are fetched only if the caller goes on. */
+export async function* receiptsOf(objects: Objects, path: string): AsyncGenerator<LatestReceipt> {
+  const key = latestKey(path);
+  const newest = await objects.get(key);
+  if (!newest) return;
+  const first = tryParseReceipt(newest.body);
+  if (first) yield first;
+  for (const { version } of await objects.versions(key)) {
+    const receipt = version === newest.version ? undefined : tryParseReceipt((await objects.get(key, version))?.body ?? '');
+    if (receipt) yield receipt;
+  }
+}
+
 /** The digest that links the next version to this one. */
 export const digestOf = (body: string): string => createHash('sha256').update(body).digest('hex');
 

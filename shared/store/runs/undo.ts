@@ -2,6 +2,7 @@ import { LockkeeperError } from '../../errors/error.ts';
 import { type Entry, isOneTimeEntry, isOrphan } from '../../model/ledger/entry.ts';
 import { hasEnded, phaseLabels } from '../../model/phase/phase.ts';
 import type { Run, RunOptions } from '../../model/run/run.ts';
+import { keepsResources } from '../../model/run/run.ts';
 import { appliesPlan } from '../../model/run/run-kind.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
 import { createRun, type NewRun } from './create-run.ts';
@@ -43,8 +44,10 @@ export async function undoRun(
   return createRun(ports, start, { ...buildUndoRun(run, options), ...(triggeredBy === undefined ? {} : { triggeredBy }) });
 }
 
-/** Selects orphans or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
-export function pruneFilter({ options: { undo } }: Pick<Run, 'options'>): (entry: Entry) => boolean {
+/** Selects orphans, everything for `forget` and `move` or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
+export function pruneFilter({ options }: Pick<Run, 'options'>): (entry: Entry) => boolean {
+  const { undo } = options;
+  if (keepsResources({ options })) return () => true;
   if (undo === undefined) return isOrphan;
   return (entry) => entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);
 }

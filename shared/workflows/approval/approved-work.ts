@@ -16,7 +16,7 @@ import type { Ports } from '../../runtime/ports.ts';
 import { type Head, saveHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { planForApproval } from '../release/plan-for-approval.ts';
-import { planRemoval, removeApproved, selectForRemoval } from '../release/prepare-removal.ts';
+import { planRemoval, selectForRemoval, startRemoval } from '../release/prepare-removal.ts';
 
 /** The parts of the approval check that differ between an apply and a removal. */
 export interface ApprovedWork {
@@ -55,7 +55,7 @@ async function loadApprovedApply(ports: Ports, run: Run): Promise<ApprovedWork |
       if (head.tombstone) await saveHead(ports, runScope(run), tenure, head, {}, ['tombstone']);
     },
     prepare(saved, tenure, approved) {
-      const warnings = [...loaded.warnings, ...(saved.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE')];
+      const warnings = [...loaded.warnings, ...(saved.warnings ?? []).filter(({ code }) => code === 'DRIFT_GONE' || code === 'PLAN_LEFT_BEHIND')];
       return prepareLines(ports, saved, loaded, { kind: 'apply', warnings, gated: true, approved }, tenure);
     },
   };
@@ -80,6 +80,6 @@ async function loadApprovedRemoval(ports: Ports, run: Run): Promise<ApprovedWork
       await supersedeOpenRuns(ports, run, head.openRuns);
       await saveHead(ports, runScope(run), tenure, head, { tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() } });
     },
-    prepare: (saved, tenure, approved) => removeApproved(ports, saved, ledger, tenure, approved),
+    prepare: (saved, tenure, approved) => startRemoval(ports, saved, ledger, tenure, approved),
   };
 }

@@ -4,10 +4,12 @@ import { closeEarly, findBlockingFreeze } from '../../lifecycle/finish/close-ear
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState, checkScopeHistory } from '../../lifecycle/prepare/check-commit.ts';
 import type { LoadedPlan } from '../../lifecycle/prepare/load-plan.ts';
-import { protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
+import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
+import { scopePlans } from '../../lifecycle/prepare/scope-plans.ts';
 import { takeLease, withLeaseTtl } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
+import { followMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf, transferOwnership } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -21,7 +23,7 @@ import { channelKey, freezeKey, ledgerPrefix, linePrefix, runPartition, runSecre
 import { readAhead } from '../../table/read-ahead.ts';
 import { prepareForApproval } from './plan-for-approval.ts';
 import { prepareDestroy } from './prepare-destroy.ts';
-import { loadForRun } from './prepare-plan.ts';
+import { acceptsOptions } from './prepare-plan.ts';
 import { prepareRequestedRun } from './prepare-requested-run.ts';
 
 /** Decides how to apply a commit: directly, after approval, or limited to a dashboard request. A closed pull request is destroyed instead. */
@@ -31,8 +33,16 @@ export async function prepareApply(ports: Ports, run: Run): Promise<void> {
   if (early.is === 'superseded' || early.is === 'stale') return closeEarly(ports, run, early.is, early.why);
   if (early.is === 'destroy') return prepareDestroy(ports, run);
   if (isDashboardRun(run)) return prepareRequestedRun(ports, run);
-  const loaded = await loadForRun(ports, run);
+  const loaded = await loadPlanOrEndRun(ports, run);
   if (!loaded) return;
+  const isCurrent = async (): Promise<boolean> =>
+    (await checkBranchState(ports, run)).is === 'apply' && !(await checkScopeHistory(ports, run, await readHead(ports.table, runScope(run))));
+  const moved = await followMoves(ports, run, scopePlans(ports, run, loaded.policy, run.commit, loaded.lines), isCurrent);
+  if (moved && (await acceptsOptions(ports, moved.run, loaded)))
+    await chooseGate(ports, moved.run, { ...loaded, warnings: [...loaded.warnings, ...moved.warnings] });
+}
+
+async function chooseGate(ports: Ports, run: Run, loaded: LoadedPlan): Promise<void> {
   // A run that once required approval still does, even if policy has been relaxed.
   const protects = [...new Set([...(run.protects ?? []), ...protectedEnvironments(ports, run, loaded)])].sort();
   if (protects.length === 0) return applyWithoutApproval(ports, run, loaded);

@@ -2,9 +2,6 @@ import { removalGate } from '../../approvals/removal-gate.ts';
 import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { supersedeOpenRuns } from '../../lifecycle/finish/supersede.ts';
 import { checkBranchState } from '../../lifecycle/prepare/check-commit.ts';
-import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
-import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
-import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -13,11 +10,9 @@ import { runScope } from '../../model/run/run-scope.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { dropNotes, type Head, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
-import { enterPhase } from '../../store/runs/enter-phase.ts';
 import { queueStep } from '../../store/runs/phase.ts';
-import { logEvent } from '../../store/runs/run-log.ts';
 import { freeStep, setRunKind } from '../../store/runs/run-store.ts';
-import { prepareRemovalForApproval } from './prepare-removal.ts';
+import { prepareRemovalForApproval, startRemoval } from './prepare-removal.ts';
 
 /** A destroy uses only the ledger and writes a tombstone before its first delete (P5). Protected resources require approval. */
 export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> {
@@ -41,12 +36,7 @@ export async function prepareDestroy(ports: Ports, initial: Run): Promise<void> 
   await supersedeOpenRuns(ports, run, head.openRuns);
   await dropNotes(ports, scope, head.notes);
   await saveHead(ports, scope, held.tenure, head, { tombstone: { run: run.id, at: new Date(ports.clock.now()).toISOString() } });
-  const entries = ledger.flatMap((line) => line.entries);
-  const stacks = await stacksOfRemoval(ports, run, ledger);
-  await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
-  const lines = await stacks.give(destroyLines(ledger));
-  const entered = await enterPhase(ports, run, { phase: 'applying', lines, change: stacks.sources, fence: held.tenure.fence });
-  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${entries.length} resources` });
+  await startRemoval(ports, run, ledger, held.tenure);
 }
 
 /** The pull request was reopened, so the run is prepared again as an apply. */

@@ -4,6 +4,7 @@ import { checkCommitAge } from '../../lifecycle/prepare/check-commit.ts';
 import { type LoadedPlan, loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
 import { validateRecreate } from '../../lifecycle/prepare/validate-recreate.ts';
+import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
@@ -15,12 +16,12 @@ import { scopeKey } from '../../table/keys.ts';
 
 /** A plan takes no lease. An outdated commit is planned with a warning. */
 export async function preparePlan(ports: Ports, run: Run): Promise<void> {
-  const loaded = await loadForRun(ports, run);
-  if (!loaded) return;
+  const loaded = await loadPlanOrEndRun(ports, run);
+  if (!loaded || !(await acceptsOptions(ports, run, loaded))) return;
   const head = await readHead(ports.table, runScope(run));
   const age = head ? await checkCommitAge(ports, run, head) : undefined;
   const stale: Problem[] = age?.is === 'stale' ? [{ code: 'STALE', message: age.why }] : [];
-  const predecessor = await predecessorOf(ports, run);
+  const predecessor = (await predecessorOf(ports, run)) ?? (await sourceOfMoves(ports, run, loaded));
   // Show the approvals that an apply would require.
   const protects = protectedEnvironments(ports, run, loaded);
   const freeze = await findActiveFreeze(ports, { ...run, protects });
@@ -34,12 +35,10 @@ export async function preparePlan(ports: Ports, run: Run): Promise<void> {
   });
 }
 
-/** Loads the plan and validates the run's options. Returns undefined if that ended the run. */
-export async function loadForRun(ports: Ports, run: Run): Promise<LoadedPlan | undefined> {
-  const loaded = await loadPlanOrEndRun(ports, run);
-  if (!loaded) return undefined;
+/** Updates the scan schedules and validates the run's options. Returns false if that ended the run. */
+export async function acceptsOptions(ports: Ports, run: Run, loaded: LoadedPlan): Promise<boolean> {
   await syncScanSchedules(ports, run.repository, loaded.policy);
   const problem = await validateRecreate(ports, run, loaded.lines);
   if (problem) await closeEarly(ports, run, 'failed', problem.message, problem);
-  return problem ? undefined : loaded;
+  return problem === undefined;
 }

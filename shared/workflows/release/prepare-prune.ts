@@ -1,17 +1,13 @@
 import { removalGate } from '../../approvals/removal-gate.ts';
-import { withRestoreRedeploys } from '../../engine/restore/redeploy.ts';
-import { restoredByUndo } from '../../engine/restore/selection.ts';
 import type { Problem } from '../../errors/error.ts';
 import { listed, quoted } from '../../errors/quoted.ts';
 import { closeEarly, endIfFrozen } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
-import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
-import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
-import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
 import { takeLease } from '../../lifecycle/prepare/take-lease.ts';
 import { verifyLedgerComplete } from '../../lifecycle/prepare/verify-ledger.ts';
 import { isOrphan, type LedgerLine } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
+import { keepsResources } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { publish } from '../../reporting/publish/publish.ts';
@@ -21,11 +17,9 @@ import type { Ports } from '../../runtime/ports.ts';
 import { dropNotes, readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { countManagedResources } from '../../store/ledger/managed.ts';
-import { enterPhase } from '../../store/runs/enter-phase.ts';
 import { storeReport } from '../../store/runs/reports.ts';
-import { logEvent } from '../../store/runs/run-log.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
-import { prepareRemovalForApproval, selectForRemoval } from './prepare-removal.ts';
+import { prepareRemovalForApproval, selectForRemoval, startRemoval } from './prepare-removal.ts';
 
 /**
  * Removes orphans or, for an undo, the resources that one run created. Works like a destroy but records no tombstone or commit. Without
@@ -33,7 +27,9 @@ import { prepareRemovalForApproval, selectForRemoval } from './prepare-removal.t
  */
 export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const scope = runScope(initial);
-  if (!(await readHead(ports.table, scope))) return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
+  if (!keepsResources(initial) && !(await readHead(ports.table, scope))) return closeEarly(ports, initial, 'complete', 'There is nothing to remove.');
+  const invalid = keepsResources(initial) ? await invalidTransfer(ports, initial) : undefined;
+  if (invalid) return closeEarly(ports, initial, 'failed', invalid.message, invalid);
   if (!initial.options.confirmed) return showOrphans(ports, initial);
   const held = await takeLease(ports, initial);
   if (!held) return;
@@ -47,17 +43,12 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
   if (await endIfFrozen(ports, initial)) return;
-  const missing = wanted.length === 0 && only !== undefined ? noOrphans(only, ledger) : undefined;
+  const missing = wanted.length === 0 && only !== undefined ? (keepsResources(initial) ? notRecorded : noOrphans)(only, ledger) : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);
   if (problem) return closeEarly(ports, initial, 'failed', problem.message, problem);
   const run = await setRunKind(ports, initial, 'prune', held.tookOver);
   await dropNotes(ports, scope, (await readHead(ports.table, scope))?.notes ?? []);
-  const entries = wanted.flatMap((line) => line.entries);
-  const stacks = await stacksOfRemoval(ports, run, wanted);
-  await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
-  const lines = withRestoreRedeploys(run, await stacks.give(destroyLines(wanted)), ledger, restoredByUndo(run));
-  const entered = await enterPhase(ports, run, { phase: 'applying', lines, change: stacks.sources, fence: held.tenure.fence });
-  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${entries.length} resources` });
+  await startRemoval(ports, run, ledger, held.tenure);
 }
 
 /** Read-only, so no lease is needed. */
@@ -71,6 +62,27 @@ async function showOrphans(ports: Ports, run: Run): Promise<void> {
   const key = await storeReport(ports, report);
   await publish(ports, run, report);
   await endRun(ports, run, report, key);
+}
+
+async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<Problem | undefined> {
+  if (run.options.moveTo?.plan.name === run.plan.name)
+    return {
+      code: 'USAGE',
+      message: `The resources are already in plan ${run.plan.name}.`,
+      hint: 'To rename a line, change its id in the plan file and apply it.',
+    };
+  if (await readHead(ports.table, runScope(run))) return undefined;
+  return {
+    code: 'USAGE',
+    message: `Plan ${run.plan.name} manages nothing in ${run.environment}, scope ${run.scope}.`,
+    hint: 'Check --plan, --env, --branch and --pr.',
+  };
+}
+
+function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
+  const lines = ledger.filter(({ entries }) => entries.length > 0).map((one) => one.line);
+  const where = lines.length === 0 ? 'Nor has any other line of this scope.' : `Lines with resources: ${listed(lines)}.`;
+  return { code: 'USAGE', message: `Line ${quoted(line)} has no resources. ${where}`, hint: 'Run `lockkeeper show` to list managed resources.' };
 }
 
 function noOrphans(line: string, ledger: readonly LedgerLine[]): Problem {

@@ -5,24 +5,32 @@ import { problemOf } from '../../errors/error.ts';
 import { releaseAndWake } from '../../lifecycle/control/run-lease.ts';
 import { destroyLines } from '../../lifecycle/prepare/destroy-lines.ts';
 import { stacksOfRemoval } from '../../lifecycle/prepare/prepare-stacks.ts';
+import { refuseStillDeclared } from '../../lifecycle/prepare/still-declared.ts';
 import { storeRemovalSecrets } from '../../lifecycle/prepare/store-secrets.ts';
+import { moveSelected } from '../../lifecycle/transfer/between-plans.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { ledgerVersions } from '../../model/approval/plan-document.ts';
+import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run } from '../../model/run/run.ts';
+import { keepsResources } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { enterPhase } from '../../store/runs/enter-phase.ts';
 import { storeHostSnapshot } from '../../store/runs/host-snapshot.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
 import { planStateKey } from '../../store/runs/plan-state.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { setRunKind } from '../../store/runs/run-store.ts';
 import { pruneFilter } from '../../store/runs/undo.ts';
 import { approvalSettings } from './plan-for-approval.ts';
 
-/** The ledger entries to remove: all for a destroy, orphans for a prune, and for an undo those the run created (or updated, with `--restore`). */
+/**
+ * The ledger entries to remove: all for a destroy, `forget` or `move`, orphans for a prune, and for an undo those the run created (or updated,
+ * with `--restore`). Includes the lines that an interrupted `move` has already emptied.
+ */
 export function selectForRemoval(
-  { kind, intent, options }: Pick<Run, 'intent' | 'options'> & { readonly kind?: Run['kind'] },
+  { id, kind, intent, options }: Pick<Run, 'intent' | 'options'> & Partial<Pick<Run, 'id' | 'kind'>>,
   ledger: readonly LedgerLine[],
 ): LedgerLine[] {
   const isPrune = (kind ?? intent) === 'prune';
@@ -30,7 +38,7 @@ export function selectForRemoval(
   const [removes, restores] = [pruneFilter({ options }), restoredByUndo({ options })];
   return lines
     .map((line) => (isPrune ? { ...line, entries: line.entries.filter((entry) => removes(entry) || restores(entry)) } : line))
-    .filter(({ entries }) => entries.length > 0);
+    .filter(({ entries, told }) => entries.length > 0 || (options.moveTo !== undefined && id !== undefined && told?.run === id));
 }
 
 /** Plans a removal that requires approval (P7). Snapshots the ledger that was read under the lease, then releases the lease while approvers decide. */
@@ -56,11 +64,10 @@ export async function planRemoval(
 ): Promise<void> {
   const selected = selectForRemoval(run, ledger);
   const entries = selected.flatMap((line) => line.entries);
-  const stacks = await stacksOfRemoval(ports, run, selected, policy);
-  await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
-  const lines = await stacks.give(destroyLines(selected).map(({ spec }) => ({ spec, after: [] })));
+  const removal = await removalLines(ports, run, ledger, selected, policy);
+  const lines = removal.lines.map(({ spec }) => ({ spec, after: [] }));
   const seen = await storeHostSnapshot(ports, run, text === undefined ? {} : { policy: text }).catch(skipSnapshotIfCommitGone);
-  const change = { gated: true, ...approvalSettings(ports, policy, protects, run), ...seen, ...stacks.sources } as const;
+  const change = { gated: true, ...approvalSettings(ports, policy, protects, run), ...seen, ...removal.sources } as const;
   const entered = await enterPhase(ports, run, { phase: 'planning', lines, change, fence: 0 });
   if (entered) await logEvent(ports, entered, 'prepared', { detail: `${entries.length} resources, approval required` });
 }
@@ -71,26 +78,41 @@ function skipSnapshotIfCommitGone(error: unknown): Record<string, never> {
   return {};
 }
 
-/**
- * Queues the approved removals, dependants first. A line without approved effects deletes nothing. Returns false if time ran out and another
- * step continues.
- */
-export async function removeApproved(
+/** Stores the secrets and sources that a removal needs, and builds its lines, dependants first. `forget` and `move` need no provider. */
+async function removalLines(
   ports: Ports,
   run: Run,
   ledger: readonly LedgerLine[],
-  { fence }: Tenure,
-  approved: ReadonlyMap<string, readonly Effect[]>,
-): Promise<boolean> {
-  const selected = selectForRemoval(run, ledger);
-  const entries = selected.flatMap((line) => line.entries);
-  const stacks = await stacksOfRemoval(ports, run, selected);
+  selected: readonly LedgerLine[],
+  policy?: Policy,
+): Promise<{ readonly lines: readonly PhaseLine[]; readonly sources: Pick<Run, 'sources'> }> {
+  if (keepsResources(run)) return { lines: destroyLines(selected, () => true), sources: {} };
+  const stacks = await stacksOfRemoval(ports, run, selected, policy);
   // The redeploy of what an earlier round restored needs credentials too.
-  const restored = ledger.filter((line) => hasRestored(run, line)).flatMap((line) => line.entries);
-  await storeRemovalSecrets(ports, run, ledger, [...entries, ...restored], stacks.tools);
-  const lines = await stacks.give(destroyLines(selected).map(({ spec, after }) => ({ spec: { ...spec, approved: approved.get(spec.id) ?? [] }, after })));
+  const entries = [...selected, ...ledger.filter((line) => hasRestored(run, line))].flatMap((line) => line.entries);
+  await storeRemovalSecrets(ports, run, ledger, entries, stacks.tools);
+  return { lines: await refuseStillDeclared(ports, run, await stacks.give(destroyLines(selected)), selected), sources: stacks.sources };
+}
+
+/**
+ * Queues the removals under the lease. Returns false if another step continues, because time ran out or a `move` waits for the other plan's lease.
+ * @param approved the approved effects, if the run needed approval. A line without any deletes nothing.
+ */
+export async function startRemoval(
+  ports: Ports,
+  initial: Run,
+  ledger: readonly LedgerLine[],
+  { fence }: Tenure,
+  approved?: ReadonlyMap<string, readonly Effect[]>,
+): Promise<boolean> {
+  const selected = selectForRemoval(initial, ledger);
+  const run = initial.options.moveTo ? await moveSelected(ports, initial, selected) : initial;
+  if (!run) return false;
+  const removal = await removalLines(ports, run, ledger, selected);
+  const lines = removal.lines.map(({ spec, after }) => ({ spec: { ...spec, ...(approved && { approved: approved.get(spec.id) ?? [] }) }, after }));
   const jobs = withRestoreRedeploys(run, lines, ledger, restoredByUndo(run));
-  const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change: stacks.sources, fence });
-  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail: `${entries.length} resources` });
+  const entered = await enterPhase(ports, run, { phase: 'applying', lines: jobs, change: removal.sources, fence });
+  const detail = `${selected.flatMap((line) => line.entries).length} resources`;
+  if (entered) await logEvent(ports, entered, entered.tookOver ? 'took over' : 'prepared', { detail });
   return entered !== undefined;
 }

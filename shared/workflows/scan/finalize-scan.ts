@@ -48,7 +48,7 @@ export async function publishScanFailure(ports: Ports, run: Run, problem: Proble
 
 /** Skipped for partial scans and scans that overlapped a run, where managed resources would look like orphans. */
 async function readOrphanDrift(
-  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools'>,
+  ports: BasePorts & Pick<Ports, 'objects' | 'keys' | 'tools' | 'registry'>,
   run: Run,
   lines: readonly RunLine[],
 ): Promise<readonly DriftItem[]> {
@@ -58,7 +58,7 @@ async function readOrphanDrift(
   const lease = await readLease(ports, scope);
   const settled = (await readHead(ports.table, scope))?.settled?.fence ?? 0;
   if (isLive(lease, ports.clock.now() - 2 * ports.timing.skew) || settled !== (run.asOf?.fence ?? 0)) return [];
-  return findOrphans(ledger, lines).drift;
+  return findOrphans(ports, run, ledger, lines).drift;
 }
 
 const isPartial = ({ options }: Run): boolean => options.scan?.lines !== undefined;

@@ -1,6 +1,7 @@
 import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { loadPlanOrEndRun, protectedEnvironments } from '../../lifecycle/prepare/load-plan.ts';
 import { prepareLines } from '../../lifecycle/prepare/prepare-lines.ts';
+import { sourceOfMoves } from '../../lifecycle/transfer/follow-moves.ts';
 import { predecessorOf } from '../../lifecycle/transfer/transfer-ownership.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -35,7 +36,7 @@ export async function prepareScan(ports: Ports, initial: Run): Promise<void> {
   // Store the selection, so that the findings are treated as partial.
   if (scan && wanted && !scan.lines) run = await saveRunOrRetry(ports, run, { options: { ...run.options, scan: { ...scan, lines: wanted } } });
   const lines = wanted === undefined ? loaded.lines : withDependencies(loaded.lines, wanted);
-  const predecessor = await predecessorOf(ports, run);
+  const predecessor = (await predecessorOf(ports, run)) ?? (await sourceOfMoves(ports, run, loaded));
   const protects = protectedEnvironments(ports, run, loaded);
   await prepareLines(
     ports,

@@ -1,0 +1,85 @@
+/** Which resources a line declares, from its configuration alone. Reads neither the ledger nor the provider. */
+
+import type { ActiveLine, Params, PlanValue, ReleaseContext } from '../../model/config/plan.ts';
+import { isFrom, isKeep } from '../../model/config/plan.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { Op } from '../../model/op/op.ts';
+import type { Resolved } from '../../model/op/value.ts';
+import { resolveParams } from '../../plan/resolve.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { stackKey } from '../stacks/effects.ts';
+
+export interface Declaration {
+  readonly line: string;
+  readonly adapter: string;
+  readonly provider: Params;
+  readonly isStack: boolean;
+  readonly keys: readonly string[];
+  /** Keys that are only partly known, because they contain an output or a secret. */
+  readonly patterns: readonly KeyPattern[];
+}
+
+interface KeyPattern {
+  readonly start: string;
+  readonly end: string;
+}
+
+type DeclaringLine = Pick<ActiveLine, 'id' | 'adapter' | 'op' | 'params' | 'provider'>;
+
+export function declarationOf(ports: Pick<Ports, 'registry'>, context: ReleaseContext, line: DeclaringLine): Declaration {
+  const op = opOf(ports, line);
+  const known = { line: line.id, adapter: line.adapter, provider: line.provider, isStack: op.stack !== undefined };
+  try {
+    // Whatever differs between two different stand-ins comes from an unknown value.
+    const [one, other] = [keysWith(op, line.params, context, 'aaaaaaaa'), keysWith(op, line.params, context, 'bbbbbbbb')];
+    const patterns = one.flatMap((key, at) => (key === other[at] ? [] : [patternOf(key, other[at] ?? '')]));
+    return { ...known, keys: one.filter((key, at) => key === other[at]), patterns };
+  } catch {
+    // The op does not accept the stand-ins, so the line may declare anything.
+    return { ...known, keys: [], patterns: [{ start: '', end: '' }] };
+  }
+}
+
+function keysWith(op: Op, params: Params, context: ReleaseContext, standIn: string): string[] {
+  const resolve = (name: string, value: PlanValue): [string, Resolved] => {
+    const output = op.stack || op.keyParams.includes(name) ? standIn : undefined;
+    return [name, resolveParams({ value }, { output: () => ({ value: output, sensitive: false }), secret: () => standIn })['value'] as Resolved];
+  };
+  const resolved = Object.fromEntries(Object.entries(params).map(([name, value]) => resolve(name, keepAsPending(value))));
+  if (op.stack) return [stackKey(op.stack.of(resolved).root)];
+  return op.diff(resolved, { resources: [], outputs: {}, live: op.nothingLive }, context).map(({ key }) => key);
+}
+
+/** An op refuses `keep` for a resource that does not exist. */
+function keepAsPending(value: PlanValue): PlanValue {
+  if (isKeep(value)) return { from: 'kept.value' };
+  if (Array.isArray(value)) return value.map(keepAsPending);
+  if (typeof value !== 'object' || isFrom(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, keepAsPending(member as PlanValue)]));
+}
+
+function patternOf(one: string, other: string): KeyPattern {
+  let [start, end] = [0, 0];
+  while (start < one.length && one[start] === other[start]) start += 1;
+  while (end < one.length - start && one.at(-1 - end) === other.at(-1 - end)) end += 1;
+  return { start: one.slice(0, start), end: one.slice(one.length - end) };
+}
+
+/** Whether the line declares the entry's key. Policy can add a backend to a stack's key. The account is not compared. */
+export const declaresKey = ({ adapter, keys, isStack }: Declaration, entry: Entry): boolean =>
+  adapter === entry.adapter && keys.some((key) => key === entry.key || (isStack && entry.key.startsWith(`${key}@`)));
+
+export const matchesPattern = ({ adapter, patterns }: Declaration, entry: Entry): boolean =>
+  adapter === entry.adapter && patterns.some(({ start, end }) => entry.key.startsWith(start) && entry.key.endsWith(end));
+
+/**
+ * Whether a line that was never applied may turn out to hold the entry's resource. Any such stack may: only its tool can tell which state it has.
+ * @param recorded the entries of the declaring line.
+ */
+export function mayDeclare(declaration: Declaration, recorded: readonly Entry[], entry: Entry): boolean {
+  const applied = recorded.filter((one) => !one.orphan && (!one.stack || one.cleanAt !== undefined || one.stack.state !== undefined));
+  if (!declaration.isStack) return applied.length === 0 && matchesPattern(declaration, entry);
+  const isApplied = applied.some((one) => declaresKey(declaration, one) || matchesPattern(declaration, one));
+  return !isApplied && entry.stack !== undefined && entry.adapter === declaration.adapter;
+}

@@ -1,0 +1,63 @@
+/** The line jobs of `forget` and `move`. They change only the ledger, so they work without credentials, tools or the op itself. */
+
+import { sortEffects } from '../../model/approval/effect.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { isOneTimeEntry } from '../../model/ledger/entry.ts';
+import type { ShownChange } from '../../model/op/resource.ts';
+import type { Run } from '../../model/run/run.ts';
+import type { JobOutcome, RunLine } from '../../model/run/run-line.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { dropClaim } from '../../store/lease/claim.ts';
+import { enterLease } from '../../store/lease/lease.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { endAcceptance } from '../../store/overrides/acceptance.ts';
+import type { LedgerContext } from '../apply/intents.ts';
+import { replaceEntry } from '../apply/intents.ts';
+import { asAdopted, releaseHold } from '../remove/release.ts';
+import { entryEffect } from '../remove/removal-effects.ts';
+import { previousUndoOutcome } from '../remove/undo-line.ts';
+import { emptyResult, leaseLost } from '../values/job-outcomes.ts';
+
+const actionFor = ({ options }: Run): 'forget' | 'move' => (options.moveTo ? 'move' : 'forget');
+
+export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
+  if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
+  const entries = (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries ?? [];
+  const { moveTo } = run.options;
+  const target = moveTo && `line ${moveTo.line ?? line.spec.id} of plan ${moveTo.plan.name}`;
+  const as = actionFor(run);
+  const effects = sortEffects(entries.map((entry) => ({ ...entryEffect(entry, as), paths: target ? [{ path: `to ${target}` }] : [] })));
+  const changes = entries.map(({ key, label }): ShownChange => ({ key, label: target ? `${label}, to ${target}` : label, kind: 'update', as, fields: [] }));
+  return { result: { ...emptyResult, status: entries.length > 0 ? 'update' : 'unchanged', effects, changes } };
+}
+
+/** The controller has already transferred a moved line, since that takes both plans' leases. The approval check has compared the ledger. */
+export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
+  const scope = runScope(run);
+  const lease = await enterLease(ports, scope, run.id);
+  if (!lease.ours) return leaseLost(lease.lease?.holder);
+  let ledger = await readLedgerLine(ports.table, scope, line.spec.id);
+  if (!ledger) return { result: { ...emptyResult, status: 'destroyed' } };
+  if (run.options.moveTo && ledger.entries.length > 0) {
+    const message = `Line ${line.spec.id} was not moved: its resources do not fit in the target line's record.`;
+    return { result: { ...emptyResult, status: 'destroy_failed', problem: { code: 'LINE_TOO_LARGE', message, hint: 'Choose another line with --as.' } } };
+  }
+  const guard = deadline(ports.clock, line.until, lease.tenure.deadline);
+  for (const entry of ledger.entries) {
+    guard.beforeWrite(2 * ports.timing.storeTimeout);
+    ledger = await forgetEntry({ ports, run, scope, tenure: lease.tenure, ledger }, entry);
+  }
+  await endAcceptance(ports, scope, run.id, line.spec.id);
+  return { result: { ...emptyResult, status: 'destroyed', kept: previousUndoOutcome({ run, ledger }).kept } };
+}
+
+/** A remaining user gets the resource as adopted, so that it is never deleted. */
+async function forgetEntry(context: Pick<LedgerContext, 'ports' | 'run' | 'scope' | 'tenure' | 'ledger'>, entry: Entry): Promise<LedgerLine> {
+  const hold = isOneTimeEntry(entry) ? undefined : await releaseHold(context, entry, asAdopted);
+  const told = previousUndoOutcome(context);
+  const ledger = await replaceEntry(context, entry, undefined, { ...told, kept: [...told.kept, `${entry.label} (forgotten)`] });
+  if (hold?.claim && hold.owns && !hold.heir) await dropClaim(context.ports, entry, hold.claim);
+  return ledger;
+}

@@ -1,0 +1,85 @@
+/** The plans that share a run's repository, environment and scope: what each declares, and what its ledger holds. */
+
+import type { Declaration } from '../../engine/jobs/declaration.ts';
+import { declarationOf } from '../../engine/jobs/declaration.ts';
+import type { Code } from '../../errors/codes.ts';
+import { problemOf } from '../../errors/error.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { ActiveLine } from '../../model/config/plan.ts';
+import type { Policy } from '../../model/config/policy.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { PlanSource, Run } from '../../model/run/run.ts';
+import { runAddress } from '../../model/run/run-scope.ts';
+import { contextOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { withBranchName } from './default-names.ts';
+import { endsTheRun, readPlanLines } from './load-plan.ts';
+
+/** `unreadable`: the plan file is invalid, so nothing can be said about it. */
+export type Declared = readonly Declaration[] | 'unreadable';
+
+export interface ScopePlans {
+  /** The plans of the policy. */
+  readonly listed: readonly PlanSource[];
+  /** A plan that is not listed declares nothing. Each file is read at most once. */
+  declared(plan: string): Promise<Declared>;
+  address(plan: string): ScopeAddress;
+}
+
+/** @param own the run's lines, if it has loaded them. */
+export function scopePlans(ports: Ports, run: Run, policy: Pick<Policy, 'plans'>, commit: string, own?: readonly ActiveLine[]): ScopePlans {
+  const listed: readonly PlanSource[] = run.options.plans ?? policy.plans;
+  const cache = new Map<string, Promise<Declared>>();
+  async function read(name: string): Promise<Declared> {
+    const plan = listed.find((one) => one.name === name);
+    if (own && name === run.plan.name) return declarationsOf(ports, run, own);
+    if (!plan || (run.options.plans && plan.object === undefined)) return [];
+    try {
+      return declarationsOf(ports, run, (await readPlanLines(ports, { ...run, plan, commit })).lines);
+    } catch (error) {
+      const problem = problemOf(error);
+      if (!endsTheRun(problem)) throw error;
+      return notForThisScope.has(problem.code) ? [] : 'unreadable';
+    }
+  }
+  return {
+    listed,
+    declared: (name) => cache.get(name) ?? (cache.set(name, read(name)).get(name) as Promise<Declared>),
+    address: (plan) => ({ ...runAddress(run), plan }),
+  };
+}
+
+const notForThisScope: ReadonlySet<Code> = new Set(['PLAN_MISSING', 'ENV_UNKNOWN', 'CTX_NULL']);
+
+/** A line may still have the default name of its pull request's branch. */
+function declarationsOf(ports: Pick<Ports, 'registry'>, run: Run, lines: readonly ActiveLine[]): Declaration[] {
+  return lines.map((line) => {
+    const declaration = declarationOf(ports, contextOf(run), line);
+    const named = withBranchName(ports, run, line);
+    if (!named) return declaration;
+    const { keys, patterns } = declarationOf(ports, contextOf(run), named);
+    return { ...declaration, patterns: [...declaration.patterns, ...patterns, ...keys.map((key) => ({ start: key, end: key }))] };
+  });
+}
+
+/** The commit whose configuration counts for a removal, which can be started from any checkout. Undefined once the pull request or branch is gone. */
+export async function currentCommit({ codeHost }: Pick<Ports, 'codeHost'>, run: Run): Promise<string | undefined> {
+  if (run.options.plans) return run.commit;
+  if (run.pullRequest === undefined) return codeHost.branchTip(run.repository, run.branch);
+  const pull = await codeHost.pullRequest(run.repository, run.pullRequest);
+  return pull?.open ? pull.head.sha : undefined;
+}
+
+/** The policy's plans, or only the run's own while the policy is invalid. */
+export async function plansInPolicy(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<Pick<Policy, 'plans'>> {
+  try {
+    return await loadPolicy(ports, run.repository);
+  } catch (error) {
+    if (problemOf(error).code !== 'POLICY_INVALID') throw error;
+    return { plans: [{ name: run.plan.name, path: run.plan.path, events: { pullRequest: [], push: [] } }] };
+  }
+}
+
+export const hasSameProvider = ({ provider }: Declaration, entry: Entry): boolean => canonicalJson(provider) === canonicalJson(entry.provider);

@@ -1,0 +1,123 @@
+/** Keeps a removal from deleting what a plan declares but has not recorded yet, such as a moved line whose new plan failed or awaits approval. */
+
+import type { Declaration } from '../../engine/jobs/declaration.ts';
+import { declaresKey, matchesPattern, mayDeclare } from '../../engine/jobs/declaration.ts';
+import { readHold } from '../../engine/remove/release.ts';
+import type { Problem } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
+import { canonicalJson } from '../../json/canonical-json.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { isOneTimeEntry } from '../../model/ledger/entry.ts';
+import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
+import type { PlanSource, Run } from '../../model/run/run.ts';
+import { followsBranch, keepsResources } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { shellQuote } from '../../model/run/suggested-commands.ts';
+import { orphaned } from '../../reporting/report/orphans.ts';
+import { opOf } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { resolveSecretSet } from '../../secrets/secret-set.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import type { PhaseLine } from '../../store/runs/phase.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { scopeKey } from '../../table/keys.ts';
+import { resolveAccount } from './accounts.ts';
+import type { Declared, ScopePlans } from './scope-plans.ts';
+import { currentCommit, hasSameProvider, plansInPolicy, scopePlans } from './scope-plans.ts';
+
+/**
+ * Adds a refusal to each line that would delete such a resource. A closed pull request has no configuration left to ask. Break-glass cannot
+ * read it, and relies on the check made while planning.
+ * @param selected the ledger lines, with only the entries to remove.
+ */
+export async function refuseStillDeclared(ports: Ports, run: Run, lines: readonly PhaseLine[], selected: readonly LedgerLine[]): Promise<PhaseLine[]> {
+  const isPrune = run.intent === 'prune' && run.options.undo === undefined;
+  if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified) return [...lines];
+  // A local run has its plan files in `options.plans`. What is committed may be older than what was applied.
+  if (ports.codeHost.surfaces === undefined && !run.options.plans) return [...lines];
+  const policy = run.options.plans ? { plans: [] } : await plansInPolicy(ports, run);
+  const asked = (run.options.plans ?? policy.plans).filter(({ name }) => isPrune || name !== run.plan.name);
+  const commit = asked.length === 0 ? undefined : await currentCommit(ports, run);
+  if (commit === undefined) return [...lines];
+  const plans = scopePlans(ports, run, policy, commit);
+  const own = isPrune ? [] : await plans.declared(run.plan.name);
+  const others = (await inBatches(asked, (plan) => readPlanState(ports, run, plans, plan))).flat();
+  const refusals = new Map<string, Problem>();
+  for (const line of selected) {
+    for (const entry of line.entries.filter((one) => !isOneTimeEntry(one) || orphaned(one).length > 0)) {
+      // Destroying what the run's own plan declares is deliberate. Only a protected line then yields, and only to an exact match.
+      const isDeliberate = own !== 'unreadable' && own.some((one) => declaresKey(one, entry) || matchesPattern(one, entry));
+      if (refusals.has(line.line) || (isDeliberate && !line.protected)) continue;
+      const refusal = await refusalFor(ports, run, others, { line, entry, isDeliberate });
+      if (refusal && (await wouldRemove(ports, run, line, entry))) refusals.set(line.line, refusal);
+    }
+  }
+  return lines.map(({ spec, after }) => ({ after, spec: refusals.has(spec.id) ? { ...spec, refusal: refusals.get(spec.id) as Problem } : spec }));
+}
+
+interface PlanState {
+  readonly plan: PlanSource;
+  readonly declared: Declared;
+  readonly ledger: readonly LedgerLine[];
+}
+
+/** Empty for another plan that was destroyed in this scope. */
+async function readPlanState(ports: Ports, run: Run, plans: ScopePlans, plan: PlanSource): Promise<PlanState[]> {
+  const scope = scopeKey(plans.address(plan.name));
+  const [head, ledger, declared] = await together([readHead(ports.table, scope), readLedger(ports.table, scope), plans.declared(plan.name)]);
+  // The orphans of the run's own plan were marked by a valid version of it.
+  const isOwn = plan.name === run.plan.name;
+  return (isOwn ? declared === 'unreadable' : head?.tombstone) ? [] : [{ plan, declared, ledger }];
+}
+
+interface Candidate {
+  readonly line: LedgerLine;
+  readonly entry: Entry;
+  readonly isDeliberate: boolean;
+}
+
+async function refusalFor(ports: Ports, run: Run, states: readonly PlanState[], { line, entry, isDeliberate }: Candidate): Promise<Problem | undefined> {
+  for (const { plan, declared, ledger } of states) {
+    const flags = flagsForPlan(run, plan.path);
+    if (declared === 'unreadable') {
+      if (isDeliberate) continue;
+      return inUse(
+        entry,
+        `${plan.path} is invalid, and may declare it`,
+        `Fix ${plan.path}. \`lockkeeper validate --plan ${shellQuote(plan.path)}\` lists its errors.`,
+      );
+    }
+    const hasRecordedKey = ledger.some(({ entries }) => entries.some((one) => !one.orphan && one.adapter === entry.adapter && one.key === entry.key));
+    for (const declaration of hasRecordedKey ? [] : declared) {
+      const where = `line ${declaration.line} of ${plan.path}`;
+      const recorded = ledger.find((one) => one.line === declaration.line)?.entries ?? [];
+      const isExact = declaresKey(declaration, entry);
+      if (!isExact && (isDeliberate || !mayDeclare(declaration, recorded, entry))) continue;
+      if (await isOtherAccount(ports, run, declaration, entry)) continue;
+      const move = moveCommand({ plan: run.plan.name, line: line.line }, { plan: plan.name, line: declaration.line }, run);
+      const transfer = plan.name === run.plan.name || !isExact ? '' : `, or transfer the resource with \`${move}\``;
+      const why = isExact ? `${where} declares it` : `${where} has not been applied yet, and may use it`;
+      return inUse(entry, why, `Apply that plan with \`lockkeeper apply${flags}\`${transfer}.`);
+    }
+  }
+  return undefined;
+}
+
+const inUse = ({ label }: Entry, why: string, hint: string): Problem => ({ code: 'RESOURCE_IN_USE', message: `${label} was kept: ${why}.`, hint });
+
+/** Two provider blocks can name one account. False if the provider does not say. */
+async function isOtherAccount(ports: Ports, run: Run, declaration: Declaration, entry: Entry): Promise<boolean> {
+  if (hasSameProvider(declaration, entry) || entry.stack) return false;
+  const variables = opOf(ports, entry).credentials.map(({ variable }) => variable);
+  const secrets = await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor);
+  const account = await resolveAccount(ports, run, { id: declaration.line, adapter: entry.adapter, op: entry.op, provider: declaration.provider }, secrets);
+  return account !== undefined && canonicalJson(account) !== canonicalJson(entry.account);
+}
+
+/** False if the resource stays anyway: it has another owner, passes to a user, or was adopted and never written. */
+async function wouldRemove(ports: Ports, run: Run, ledger: LedgerLine, entry: Entry): Promise<boolean> {
+  if (isOneTimeEntry(entry)) return true;
+  const hold = await readHold({ ports, run, scope: runScope(run), ledger }, entry);
+  return hold.owns && !hold.heir && orphaned(hold.entry).length > 0;
+}

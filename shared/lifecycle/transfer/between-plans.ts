@@ -1,0 +1,107 @@
+/** Transfers entries between the run's plan and another plan of its scope, under both leases (P11). */
+
+import type { Problem } from '../../errors/error.ts';
+import { RetryLater } from '../../errors/retry-later.ts';
+import { together } from '../../errors/together.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { countManaged } from '../../model/ledger/entry.ts';
+import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
+import type { Tenure } from '../../model/ledger/tenure.ts';
+import type { Run, RunOptions } from '../../model/run/run.ts';
+import { runAddress, runScope } from '../../model/run/run-scope.ts';
+import { buildReport } from '../../reporting/report/build-report.ts';
+import { deadline } from '../../runtime/deadline.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { grantLease } from '../../store/lease/lease.ts';
+import type { Head } from '../../store/ledger/head.ts';
+import { ensureHead, readHead, saveHead } from '../../store/ledger/head.ts';
+import { readLedger, readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { readLatestReceipt, receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
+import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { scopeKey, scopePath } from '../../table/keys.ts';
+import { pollForLease, releaseAndWake } from '../control/run-lease.ts';
+import { supersedeOpenRuns } from '../finish/supersede.ts';
+import type { LeasedScope, Transfer } from './transfer-line.ts';
+import { transferLine } from './transfer-line.ts';
+
+/** The same transfer in either direction. */
+export interface BothWays {
+  readonly toOther: Transfer;
+  readonly fromOther: Transfer;
+}
+
+/**
+ * Runs `work` under both leases, then writes the other plan's receipt and releases its lease. The run keeps its own. Safe to repeat.
+ * @param other the plan's name, and its path if policy lists it.
+ * @returns undefined if a lease is held. The run then holds neither, and its step is repeated later.
+ */
+export async function withOtherPlan(
+  ports: Ports,
+  initial: Run,
+  other: { readonly name: string; readonly path?: string | undefined },
+  work: (transfers: BothWays) => Promise<void>,
+): Promise<Run | undefined> {
+  const address = { ...runAddress(initial), plan: other.name };
+  const [ours, theirs] = [runScope(initial), scopeKey(address)];
+  const run = await saveRunOrRetry(ports, initial, { transferring: other.name });
+  const held = new Map<string, LeasedScope>();
+  // In one order, so that two runs do not keep turning each other away.
+  for (const scope of [ours, theirs].sort()) {
+    const grant = await grantLease(ports, scope, run.id, scope === ours ? { ttl: run.leaseTtlMs } : {});
+    if (!grant.granted) {
+      for (const one of [ours, theirs]) await releaseAndWake(ports, run, one);
+      return void (await pollForLease(ports, run, grant.lease));
+    }
+    held.set(scope, { scope, tenure: grant.tenure });
+  }
+  const [own, foreign] = [held.get(ours), held.get(theirs)] as [LeasedScope, LeasedScope];
+  const guard = deadline(ports.clock, run.step?.until ?? 0, own.tenure.deadline, foreign.tenure.deadline);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await together([ensureHead(ports, runAddress(run), own.tenure), ensureHead(ports, address, foreign.tenure)]);
+  const job = { ports, run: run.id, guard };
+  await work({ toOther: { ...job, from: own, to: foreign }, fromOther: { ...job, from: foreign, to: own } });
+  await recordInOtherPlan(ports, run, address, foreign.tenure, other.path);
+  await releaseAndWake(ports, run, theirs);
+  return saveRunOrRetry(ports, run, {}, ['transferring']);
+}
+
+/** Recovery rebuilds a ledger from its latest receipt, so the other plan needs one too. */
+async function recordInOtherPlan(ports: Ports, run: Run, address: ScopeAddress, tenure: Tenure, listedPath: string | undefined): Promise<void> {
+  const [scope, path] = [scopeKey(address), scopePath(address)];
+  const ledger = await readLedger(ports.table, scope);
+  const head = (await readHead(ports.table, scope)) as Head;
+  const plan = { name: address.plan, path: listedPath ?? (await readLatestReceipt(ports.objects, path))?.plan.path ?? run.plan.path };
+  const problem: Problem = { code: 'SUPERSEDED', message: `Resources moved between this plan and plan ${run.plan.name}.` };
+  const finishedAt = new Date(ports.clock.now()).toISOString();
+  const report = buildReport({ ...run, plan, warnings: [] }, { status: 'superseded', lines: [], managed: countManaged(ledger), finishedAt, problem });
+  const snapshot = ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
+  const receipt = {
+    ...ports.redactor.maskJson(report),
+    fence: tenure.fence,
+    ledger: snapshot,
+    history: head.history,
+    ...(head.tombstone && { tombstone: head.tombstone }),
+  };
+  if ((await storeReceipt(ports, { path, scope }, receipt)) === 'lost') throw new RetryLater(`the lease of plan ${address.plan} expired`, 1);
+  await saveHead(ports, scope, tenure, head, { receipt: receiptKey(path, run.id, run.round) });
+  // Policy no longer lists the plan, so nothing else would end its paused runs.
+  if (listedPath === undefined && countManaged(ledger) === 0) await supersedeOpenRuns(ports, run, head.openRuns, scope);
+}
+
+/**
+ * `lockkeeper move`: transfers the selected lines, and stores with each what its job will report.
+ * @returns undefined if the step must be repeated later.
+ */
+export function moveSelected(ports: Ports, run: Run, selected: readonly LedgerLine[]): Promise<Run | undefined> {
+  const { plan, line: as } = run.options.moveTo as NonNullable<RunOptions['moveTo']>;
+  return withOtherPlan(ports, run, plan, async ({ toOther }) => {
+    for (const { line: id } of selected) {
+      const line = await readLedgerLine(ports.table, toOther.from.scope, id);
+      if (!line) continue;
+      const kept = line.entries.map(({ label }) => `${label} (moved to line ${as ?? id} of plan ${plan.name})`);
+      const entries = line.entries.map(({ orphan: _declaredThere, ...entry }) => entry);
+      await transferLine(toOther, line, { entries, as: as ?? id, told: { run: run.id, destroyed: [], changedOutside: [], kept } });
+    }
+  });
+}

@@ -1,0 +1,143 @@
+/** Older versions recorded no uses. The first run that writes derives them from receipts, before it does anything else (P10). */
+
+import { isUnreadable, problemOf } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
+import type { LineReport } from '../../model/run/report.ts';
+import type { Run } from '../../model/run/run.ts';
+import { appliesPlan, isRemoval, kindOf } from '../../model/run/run-kind.ts';
+import { always } from '../../ports/condition.ts';
+import { isStack } from '../../runtime/line-call.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isUser, readClaim, saveClaim } from '../../store/lease/claim.ts';
+import { readHead } from '../../store/ledger/head.ts';
+import { createLedgerLine, readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { receiptsOf } from '../../store/receipts/chain.ts';
+import type { LatestReceipt } from '../../store/receipts/receipt.ts';
+import { knownRepositories } from '../../store/repositories/known-repository.ts';
+import { queueStep } from '../../store/runs/phase.ts';
+import { freeStep, readRunLine } from '../../store/runs/run-store.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { derivedUsesKey, scopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
+import { write } from '../../table/write.ts';
+
+/** Runs `step` once the uses of every known repository are recorded. Until then each step derives some, and queues the next. */
+export async function withDerivedUses(ports: Ports, run: Run, step: () => Promise<void>): Promise<void> {
+  if (!(appliesPlan(kindOf(run)) || isRemoval(kindOf(run))) || (await deriveUses(ports, run))) return step();
+  await freeStep(ports, run);
+  await queueStep(ports, run);
+}
+
+/** Returns false if time ran out. Safe to repeat, and to run in several steps at once. */
+async function deriveUses(ports: Ports, run: Run): Promise<boolean> {
+  const progress = await ports.table.get(derivedUsesKey);
+  const done = (progress?.['done'] ?? new Set()) as ReadonlySet<string>;
+  if (done.has(run.repository.id)) return true;
+  const until = ports.clock.now() + ports.timing.functionTimeout / 2;
+  const repositories = [...new Set([...(await knownRepositories(ports.table)).map(({ id }) => id), run.repository.id])].sort();
+  const scopes = (await inBatches(repositories, (id) => liveScopes(ports, id))).flat();
+  // A cursor counts only for the repositories that it was made for.
+  const todo = repositories.filter((id) => !done.has(id));
+  const after = progress?.['todo'] === todo.join() ? String(progress['after']) : '';
+  const left = scopes.filter((scope) => !done.has(scopeAddress(scope).repository) && scope > after).sort();
+  let all: Promise<Entry[]> | undefined;
+  const everyEntry = (): Promise<Entry[]> => (all ??= entriesOf(ports, scopes));
+  for (let start = 0; start < left.length; start += batch) {
+    if (start > 0 && ports.clock.now() > until) {
+      await write(ports, derivedUsesKey, { set: { todo: todo.join(), after: left[start - 1] } }, always);
+      return false;
+    }
+    await together(left.slice(start, start + batch).map((scope) => deriveScope(ports, scope, everyEntry)));
+  }
+  await write(ports, derivedUsesKey, { add: { done: todo }, remove: ['todo', 'after'] }, always);
+  return true;
+}
+
+const batch = 16;
+
+/** The keys of a repository's scopes that have a receipt and were not destroyed. */
+async function liveScopes({ table }: Pick<Ports, 'table'>, repository: string): Promise<string[]> {
+  const heads = await table.list({ index: 'repo', partition: repository, prefix: 'scope#' });
+  return heads.filter(({ tombstone, receipt }) => receipt && !tombstone).map(({ address }) => scopeKey(address as ScopeAddress));
+}
+
+async function entriesOf({ table }: Pick<Ports, 'table'>, scopes: readonly string[]): Promise<Entry[]> {
+  const ledgers = await inBatches(scopes, (scope) => unlessUnreadable(() => readLedger(table, scope)));
+  return ledgers.flatMap((ledger = []) => ledger.flatMap(({ entries }) => entries));
+}
+
+/** One damaged scope must not stop every run of the installation. Its own runs report the damage. */
+async function unlessUnreadable<T>(work: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!isUnreadable(problemOf(error).code)) throw error;
+    return undefined;
+  }
+}
+
+/** A resource that a line found matching, but that its scope's ledger did not have. */
+interface Reliance {
+  readonly receipt: LatestReceipt;
+  readonly line: LineReport;
+  readonly key: string;
+}
+
+async function deriveScope(ports: Ports, scope: string, everyEntry: () => Promise<Entry[]>): Promise<void> {
+  for (const reliance of await reliancesOf(ports, scope)) {
+    await unlessUnreadable(async () => {
+      for (const identity of await identitiesOf(ports, reliance, everyEntry)) await recordUse(ports, scope, reliance, identity);
+    });
+  }
+}
+
+/** Reads back to the last complete apply, since a prune or a failed run does not list every line. Local plans shared a ledger, so there each file counts. */
+async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
+  const found = new Map<string, Reliance>();
+  const complete = new Set<string>();
+  for await (const receipt of receiptsOf(ports.objects, scopePath(scopeAddress(scope)))) {
+    if (receipt.kind === 'destroy' || receipt.supersededBy !== undefined) break;
+    if (!appliesPlan(receipt.kind) || complete.has(receipt.plan.path)) continue;
+    const held = new Set(receipt.ledger.flatMap(({ entries }) => entries.map(({ adapter, key }) => `${adapter} ${key}`)));
+    for (const line of receipt.lines.filter((one) => !isStack(ports, one))) {
+      const keys = line.changes.filter(({ kind, key }) => kind === 'unchanged' && !held.has(`${line.adapter} ${key}`)).map(({ key }) => key);
+      for (const key of keys) if (!found.has(`${line.adapter} ${key}`)) found.set(`${line.adapter} ${key}`, { receipt, line, key });
+    }
+    if (receipt.status !== 'complete' || receipt.ticked) continue;
+    if (ports.stack === 'deployed') break;
+    complete.add(receipt.plan.path);
+  }
+  return [...found.values()];
+}
+
+/** A receipt does not name the account. The run's line does, until it expires; after that, every resource with the key counts. */
+async function identitiesOf(ports: Ports, { receipt, line, key }: Reliance, everyEntry: () => Promise<Entry[]>): Promise<Identity[]> {
+  const ran = await readRunLine(ports.table, receipt.run, line.id);
+  const account = ran?.spec.account ?? ran?.result?.account;
+  if (account) return [{ adapter: line.adapter, account, key }];
+  return (await everyEntry()).filter((entry) => entry.adapter === line.adapter && entry.key === key && !entry.use);
+}
+
+/** Entry first, then the claim, as in any use. It needs no lease: the ledger write is conditional on the version, like the holder's. */
+async function recordUse(ports: Ports, scope: string, { receipt, line }: Reliance, identity: Identity): Promise<void> {
+  const claim = await readClaim(ports, identity);
+  const holder = { scope, line: line.id };
+  if (!claim || claim.scope === scope || isUser(claim, holder)) return;
+  const [head, owner] = await together([readHead(ports.table, scope), readLedgerLine(ports.table, claim.scope, claim.line)]);
+  const owned = entryOf(owner, identity);
+  if (!owned || !head || head.tombstone) return;
+  const facts = receipt.ledger.find((one) => one.line === line.id);
+  const empty = { line: line.id, adapter: line.adapter, op: line.op, needs: facts?.needs ?? [], ...(facts?.protected && { protected: true }) };
+  await createLedgerLine(ports, scope, { fence: head.fence, deadline: 0 }, receipt.run, empty);
+  const ledger = (await readLedgerLine(ports.table, scope, line.id)) as LedgerLine;
+  const { adapter, op, opVersion, provider, account, key, id, label, fingerprint, recall, parent } = owned;
+  const located = { ...(id !== undefined && { id }), ...(fingerprint && { fingerprint }), ...(recall && { recall }), ...(parent !== undefined && { parent }) };
+  const use = { createdBy: 'adopted', use: true, run: receipt.run, fence: receipt.fence, sequence: ports.ids.fresh() } as const;
+  const entries = [...ledger.entries, { adapter, op, opVersion, provider, account, key, label, ...located, ...use }];
+  if (!entryOf(ledger, identity)) await saveLedgerLine(ports, scope, { fence: ledger.fence, deadline: 0 }, receipt.run, ledger, { entries });
+  const saved = await saveClaim(ports, identity, claim, { ...claim, users: [...(claim.users ?? []), holder] });
+  if (!saved) await recordUse(ports, scope, { receipt, line, key }, identity);
+}

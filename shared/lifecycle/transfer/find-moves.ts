@@ -1,0 +1,140 @@
+/** Finds the ledger entries that belong to another plan of the same scope than the one that holds them (P11). Writes nothing. */
+
+import { posix } from 'node:path';
+import type { Declaration } from '../../engine/jobs/declaration.ts';
+import { declaresKey, matchesPattern } from '../../engine/jobs/declaration.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { countManaged } from '../../model/ledger/entry.ts';
+import type { PlanLineRef } from '../../model/run/move-command.ts';
+import { flagsForPlan } from '../../model/run/move-command.ts';
+import type { PlanSource, Run } from '../../model/run/run.ts';
+import { isRemoval } from '../../model/run/run-kind.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { shellQuote } from '../../model/run/suggested-commands.ts';
+import { planWithPath } from '../../plan/plan-path.ts';
+import { count } from '../../render/text/labels.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { readLedger } from '../../store/ledger/ledger-line.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { scopeKey } from '../../table/keys.ts';
+import type { ScopePlans } from '../prepare/scope-plans.ts';
+import { hasSameProvider } from '../prepare/scope-plans.ts';
+import type { OriginOf } from './last-plan-file.ts';
+import { originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
+
+/** `entry` is as the target should record it. */
+export interface Move {
+  readonly from: PlanLineRef;
+  readonly to: PlanLineRef;
+  readonly entry: Entry;
+}
+
+export interface MoveSearch {
+  readonly ports: Ports;
+  readonly run: Run;
+  readonly plans: ScopePlans;
+  /** The other plans that have state in the scope, listed or not. */
+  readonly others: readonly string[];
+}
+
+/** Undefined if nothing can move: the scope has only one plan, or the run's plan is not the one that policy lists. */
+export async function beginMoveSearch(ports: Ports, run: Run, plans: ScopePlans): Promise<MoveSearch | undefined> {
+  const own = run.options.plans ? plans.listed.find(({ name }) => name === run.plan.name) : planAt(plans, run.plan.path);
+  if (own?.name !== run.plan.name) return undefined;
+  const heads = await ports.table.list({ index: 'repo', partition: run.repository.id, prefix: `scope#${run.scope}#` });
+  const addresses = heads.map((item) => item['address'] as ScopeAddress);
+  const others = addresses
+    .filter(({ environment, scope, plan }) => environment === run.environment && scope === run.scope && plan !== run.plan.name)
+    .map(({ plan }) => plan);
+  return others.length === 0 && plans.listed.length === 1 ? undefined : { ports, run, plans, others };
+}
+
+/**
+ * An entry stays while its plan declares it. Otherwise it moves to the plan that declares it now or, failing that, to the plan that has its
+ * file, as after a rename. A removal follows only the file: it may have been started from an outdated checkout.
+ * @returns the moves from and to the run's plan.
+ */
+export async function findMoves(search: MoveSearch): Promise<Move[]> {
+  const { ports, run, plans, others } = search;
+  const ledger = await readLedger(ports.table, runScope(run));
+  const declared = isRemoval(run.intent) ? [] : await plans.declared(run.plan.name);
+  const held = new Set(ledger.flatMap(({ entries }) => entries.map(({ adapter, key }) => `${adapter} ${key}`)));
+  const recorded = new Set(ledger.filter(({ entries }) => entries.length > 0).map(({ line }) => line));
+  const isIncomplete =
+    declared !== 'unreadable' && declared.some(({ line, adapter, keys }) => !recorded.has(line) || keys.some((key) => !held.has(`${adapter} ${key}`)));
+  const sources = others.filter((plan) => isIncomplete || followsFile(search, plan));
+  const incoming = await inBatches(sources, async (plan) => movesFrom(search, plan, await readLedger(ports.table, scopeKey(plans.address(plan)))));
+  return [...incoming.flat().filter(({ to }) => to.plan === run.plan.name), ...(await movesFrom(search, run.plan.name, ledger))];
+}
+
+/** Local runs keep a path as it was typed. */
+const planAt = ({ listed }: ScopePlans, path: string): PlanSource | undefined =>
+  planWithPath(
+    listed.map((plan) => ({ ...plan, path: posix.normalize(plan.path) })),
+    posix.normalize(path),
+  );
+
+const isListed = ({ plans }: MoveSearch, plan: string): boolean => plans.listed.some(({ name }) => name === plan);
+
+const mayBeShared = ({ ports }: MoveSearch, plan: string): boolean => ports.stack === 'embedded' && plan === 'main';
+
+const followsFile = (search: MoveSearch, plan: string): boolean => !isListed(search, plan) || mayBeShared(search, plan);
+
+async function movesFrom(search: MoveSearch, plan: string, ledger: readonly LedgerLine[]): Promise<Move[]> {
+  const { ports, run, plans } = search;
+  const isOwn = plan === run.plan.name;
+  const rivals = isRemoval(run.intent) ? [] : isOwn ? plans.listed.map(({ name }) => name).filter((name) => name !== plan) : [run.plan.name];
+  let origins: Promise<OriginOf> | undefined;
+  async function targetOf(line: string, entry: Entry): Promise<Pick<Move, 'to' | 'entry'> | undefined> {
+    const { orphan, ...declaredEntry } = entry;
+    const isWanted = isOwn ? !orphan : (await declaringLines(plans, rivals, line, entry)).length > 0;
+    if (!isWanted && !followsFile(search, plan)) return undefined;
+    const declared = await plans.declared(plan);
+    if (declared === 'unreadable' || declared.some((one) => declares(one, line, entry))) return undefined;
+    const [only, ...more] = isWanted ? await declaringLines(plans, rivals, line, entry) : [];
+    if (only && more.length === 0) return { to: only, entry: declaredEntry };
+    if (!followsFile(search, plan)) return undefined;
+    origins ??= (mayBeShared(search, plan) ? originsInSharedLedger : originsInOwnLedger)(ports.objects, plans.address(plan));
+    const origin = (await origins)(line, entry);
+    const heir = origin && planAt(plans, origin.path);
+    return heir && heir.name !== plan ? { to: { plan: heir.name, line }, entry: origin.isOrphan ? entry : declaredEntry } : undefined;
+  }
+  const moves: Move[] = [];
+  for (const { line, entries } of ledger) {
+    for (const entry of entries) {
+      const target = await targetOf(line, entry);
+      if (target) moves.push({ from: { plan, line }, ...target });
+    }
+  }
+  return moves;
+}
+
+/** A key that is only partly known counts for a line with the same id. */
+const declares = (declaration: Declaration, line: string, entry: Entry): boolean =>
+  (declaresKey(declaration, entry) || (declaration.line === line && matchesPattern(declaration, entry))) && hasSameProvider(declaration, entry);
+
+/** The first line of each of these plans that declares the entry. */
+async function declaringLines(plans: ScopePlans, names: readonly string[], line: string, entry: Entry): Promise<PlanLineRef[]> {
+  const found = await inBatches(names, async (plan): Promise<PlanLineRef[]> => {
+    const declared = await plans.declared(plan);
+    const declaring = declared === 'unreadable' ? undefined : declared.find((one) => declares(one, line, entry));
+    return declaring ? [{ plan, line: declaring.line }] : [];
+  });
+  return found.flat();
+}
+
+/** Warns of plans that left the policy and still manage resources, since no run would mention them again. */
+export async function leftBehindWarnings(search: MoveSearch): Promise<Problem[]> {
+  const { ports, run, plans, others } = search;
+  const unlisted = others.filter((plan) => !isListed(search, plan));
+  const counted = await inBatches(unlisted, async (plan) => ({ plan, managed: countManaged(await readLedger(ports.table, scopeKey(plans.address(plan)))) }));
+  // A local ledger `main` is also that of a plan file that policy does not list.
+  const left = counted.filter(({ plan, managed }) => managed > 0 && !mayBeShared(search, plan));
+  return left.map(({ plan, managed }) => ({
+    code: 'PLAN_LEFT_BEHIND',
+    message: `Plan ${plan} is no longer in lockkeeper.yaml, but still manages ${count(managed, 'resource')}.`,
+    hint: `Run \`lockkeeper move --all --to ${shellQuote(run.plan.name)}${flagsForPlan(run, plan)}\`. Resources that this plan does not declare then become orphans.`,
+  }));
+}

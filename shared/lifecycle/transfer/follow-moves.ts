@@ -1,0 +1,78 @@
+/** Before a run writes, moves the entries of moved lines and renamed plans to the plan that they now belong to (P11). */
+
+import type { Problem } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import { followsBranch } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { count } from '../../render/text/labels.ts';
+import type { Ports } from '../../runtime/ports.ts';
+import { isLive, readLease } from '../../store/lease/lease.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { logEvent } from '../../store/runs/run-log.ts';
+import type { ScopeAddress } from '../../table/keys.ts';
+import { releaseAndWake } from '../control/run-lease.ts';
+import type { LoadedPlan } from '../prepare/load-plan.ts';
+import type { ScopePlans } from '../prepare/scope-plans.ts';
+import { plansInPolicy, scopePlans } from '../prepare/scope-plans.ts';
+import type { BothWays } from './between-plans.ts';
+import { withOtherPlan } from './between-plans.ts';
+import type { Move } from './find-moves.ts';
+import { beginMoveSearch, findMoves, leftBehindWarnings } from './find-moves.ts';
+import { transferLine } from './transfer-line.ts';
+
+export interface FollowedMoves {
+  readonly run: Run;
+  readonly warnings: readonly Problem[];
+}
+
+/**
+ * @param isCurrent whether the run's commit may be applied. An outdated commit must not move anything.
+ * @returns undefined if a lease is held; the step is then repeated later.
+ */
+export async function followMoves(ports: Ports, initial: Run, plans: ScopePlans, isCurrent: () => Promise<boolean>): Promise<FollowedMoves | undefined> {
+  const search = await beginMoveSearch(ports, initial, plans);
+  if (!search) return { run: initial, warnings: [] };
+  const otherOf = ({ from, to }: Move): string => (from.plan === initial.plan.name ? to : from).plan;
+  const due = new Set([...(initial.transferring === undefined ? [] : [initial.transferring]), ...(await findMoves(search)).map(otherOf)]);
+  let run: Run | undefined = initial;
+  for (const name of due) {
+    if (await mustFailIfBusy(ports, run)) return { run, warnings: [] };
+    run = await withOtherPlan(ports, run, plans.listed.find((plan) => plan.name === name) ?? { name }, async (transfers) => {
+      const moves = (await isCurrent()) ? (await findMoves(search)).filter((move) => otherOf(move) === name) : [];
+      for (const group of Map.groupBy(moves, ({ from, to }) => JSON.stringify([from, to])).values()) await transferGroup(initial, transfers, group);
+      if (moves.length > 0)
+        await logEvent(ports, initial, 'inherited', { detail: `${count(moves.length, 'resource')} moved between this plan and plan ${name}` });
+    });
+    if (!run) return undefined;
+  }
+  if (due.size > 0) await releaseAndWake(ports, run);
+  return { run, warnings: await leftBehindWarnings(search) };
+}
+
+/** A run that does not wait for its own lease goes on, and fails when it asks for it. */
+async function mustFailIfBusy(ports: Ports, run: Run): Promise<boolean> {
+  const lease = run.options.busy === 'fail' ? await readLease(ports, runScope(run)) : undefined;
+  return isLive(lease, ports.clock.now()) && lease?.holder !== run.id;
+}
+
+async function transferGroup(run: Run, { toOther, fromOther }: BothWays, moves: readonly Move[]): Promise<void> {
+  const [{ from, to }] = moves as [Move];
+  const transfer = from.plan === run.plan.name ? toOther : fromOther;
+  const line = await readLedgerLine(transfer.ports.table, transfer.from.scope, from.line);
+  if (line) await transferLine(transfer, line, { entries: moves.map(({ entry }) => entry), as: to.line });
+}
+
+/** For a destroy or prune that a user started. A closed pull request is destroyed in every plan anyway. */
+export async function followMovesForRemoval(ports: Ports, run: Run): Promise<Run | undefined> {
+  if (followsBranch(run) || run.options.moveTo) return run;
+  const policy = run.options.plans ? { plans: [] } : await plansInPolicy(ports, run);
+  return (await followMoves(ports, run, scopePlans(ports, run, policy, run.commit), async () => true))?.run;
+}
+
+/** For a plan or scan, which moves nothing: the scope that an apply would take entries from. */
+export async function sourceOfMoves(ports: Ports, run: Run, { policy, lines }: LoadedPlan): Promise<ScopeAddress | undefined> {
+  const plans = scopePlans(ports, run, policy, run.commit, lines);
+  const search = await beginMoveSearch(ports, run, plans);
+  const move = search && (await findMoves(search)).find(({ to }) => to.plan === run.plan.name);
+  return move && plans.address(move.from.plan);
+}
