@@ -24,13 +24,14 @@ import { systemClock } from '../../shared/platform/clock.ts';
 import { ulids } from '../../shared/platform/ids.ts';
 import { apiSource } from '../../shared/platform/secrets/api/source.ts';
 import { environmentSource } from '../../shared/platform/secrets/environment-source.ts';
-import { type Keys, readKeys } from '../../shared/platform/secrets/keys.ts';
+import { readKeys } from '../../shared/platform/secrets/keys.ts';
 import { localStores } from '../../shared/platform/secrets/local-stores.ts';
 import { parameterSource } from '../../shared/platform/secrets/parameter-store.ts';
 import { routeByScheme } from '../../shared/platform/secrets/secret-router.ts';
 import { anySecretSource, secretsManagerSource } from '../../shared/platform/secrets/secrets-manager.ts';
 import { simulatedSource } from '../../shared/platform/secrets/simulated-source.ts';
 import type { BasePorts, Ports, WorkerPorts } from '../../shared/runtime/ports.ts';
+import { type Keys, reloadableKeys } from '../../shared/secrets/key-ring.ts';
 import type { SecretSource } from '../../shared/secrets/source.ts';
 import { allowList } from '../github-webhook/allow-list.ts';
 import { createLogging, type Logging } from './chain.ts';
@@ -120,11 +121,11 @@ function createSecretSource(environment: Environment, { redactor, timing }: Pick
 
 const keys = new Map<string, Promise<Keys>>();
 
-/** Loads the fingerprint and encryption keys once per process. Failures are not cached. */
+/** Loads the fingerprint and encryption keys once per process; each run reloads them when it starts. Failures are not cached. */
 function loadKeys(environment: Environment): Promise<Keys> {
   const ids = { fingerprint: requireVariable(environment, 'FINGERPRINT_KEY_SECRET_ID'), sealing: requireVariable(environment, 'SEALING_KEY_SECRET_ID') };
   const cacheKey = JSON.stringify([ids, environment['AWS_ENDPOINT_URL_SECRETS_MANAGER']]);
-  const cached = keys.get(cacheKey) ?? readKeys(secretsManager(environment), ids);
+  const cached = keys.get(cacheKey) ?? reloadableKeys(() => readKeys(secretsManager(environment), ids));
   keys.set(cacheKey, cached);
   cached.catch(() => keys.delete(cacheKey));
   return cached;

@@ -186,7 +186,7 @@ export const codes = {
   ),
   DEPENDENCY_BLOCKED: line('a dependency of this line did not finish', 'Fix the dependency, then run again.'),
   OUTPUT_UNAVAILABLE: line(
-    'a line needs an output that was only available when another line’s resource was created',
+    'a line needs a one-time output of another line, and that value is not stored',
     'Run `lockkeeper recreate <line>` to replace that resource and get a new value, or keep the value in a secret store.',
   ),
   EXTERNAL_FAILED: line('the event the line waits for failed', 'Fix the deployment, then push again.'),
@@ -302,6 +302,10 @@ export const codes = {
   SEAL_UNREADABLE: run(
     'an encrypted value cannot be decrypted',
     'Restore the sealing key that encrypted the value, or start a new run to resolve the secrets again.',
+  ),
+  KEY_CHANGED: run(
+    'a key that the stored state was written with is missing or was replaced',
+    'Restore the key from a backup or an earlier version of its secret. If it is lost, run `lockkeeper keys reset` to see how to continue without it.',
   ),
   KEY_INVALID: run('the fingerprint key or the sealing key cannot be used', 'Store at least 32 random characters in the key’s secret.'),
   SECRET_SHORT: note('a secret shorter than four characters cannot be masked', 'Use a longer value.'),

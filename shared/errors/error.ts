@@ -43,8 +43,9 @@ export const isPermanent = (problem: Problem): boolean => problem.details?.['per
 export const permanentError = (problem: Omit<Problem, 'details'>, options?: ErrorOptions): LockkeeperError =>
   new LockkeeperError({ ...problem, details: { permanent: true } }, options);
 
-/** Whether the code means that a scope's stored state is corrupt, missing or from a newer version. */
-export const isUnreadable = (code: Code | undefined): boolean => code === 'RECEIPT_CORRUPT' || code === 'RECEIPT_VERSION' || code === 'LEDGER_LOST';
+/** Whether the code means that a scope's stored state is corrupt, missing, from a newer version or written with another key. */
+export const isUnreadable = (code: Code | undefined): boolean =>
+  code === 'RECEIPT_CORRUPT' || code === 'RECEIPT_VERSION' || code === 'LEDGER_LOST' || code === 'KEY_CHANGED';
 
 /** Converts a thrown value to a problem. Errors without a code become INTERNAL. */
 export function problemOf(thrown: unknown): Problem {

@@ -53,7 +53,7 @@ const onceOf = (value: Value): readonly OncePart[] => ((value.kind === 'known' |
 function resolveOutput(from: string, sources: ValueSources): Output | Extract<Value, { kind: 'keep' }> {
   const { line, output } = splitReference(from);
   const { value, sensitive, once, structured } = sources.output(line, output);
-  const parts = once ? { once: [{ ref: from, once: once.of }] } : {};
+  const parts = once ? { once: [{ ref: from, once: once.of, ...(value !== undefined && { available: true }) }] } : {};
   if (value === undefined && once && !once.awaited) return { kind: 'keep', ref: from, ...parts };
   return value === undefined
     ? { kind: 'pending', ref: from, sensitive }

@@ -14,7 +14,7 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import type { Table } from '../ports/table.ts';
 import type { ToolRunner } from '../ports/tool-runner.ts';
 import type { Redactor } from '../redact/redactor.ts';
-import type { EncryptionKey, FingerprintKey } from '../secrets/keys.ts';
+import type { Keys } from '../secrets/key-ring.ts';
 import type { SecretSource } from '../secrets/source.ts';
 
 /** Timeouts from the CloudFormation template, in milliseconds. */
@@ -48,7 +48,7 @@ export interface WorkerPorts extends BasePorts {
   readonly redactor: Redactor;
   readonly registry: OpRegistry;
   readonly bindOp: BindOp;
-  readonly keys: { readonly fingerprint: FingerprintKey; readonly sealing: EncryptionKey };
+  readonly keys: Keys;
   /** Runs Terraform, OpenTofu and Pulumi jobs (P9). */
   readonly tools?: ToolRunner;
   /** Providers and secrets are simulated. Tools are not run, since they would change real infrastructure. */

@@ -11,6 +11,13 @@ const tagLength = 16;
 
 export const encryptionKeyIdOf = (encrypted: string): string | undefined => encrypted.split('.')[1];
 
+/** The current and previous keys that have the value's key id. The keys of one run share an id. */
+const keysFor = (key: EncryptionKey, encrypted: string): EncryptionKey[] =>
+  [key, ...(key.previous ?? [])].filter(({ id }) => id === encryptionKeyIdOf(encrypted));
+
+/** False if the value's key was lost or retired. */
+export const canDecrypt = (key: EncryptionKey, encrypted: string): boolean => keysFor(key, encrypted).length > 0;
+
 /** @param associatedData binds the value to its owner, such as a run id or resource identity. It is not secret and is not stored in the result. */
 export function encrypt(key: EncryptionKey, plaintext: string, associatedData: string): string {
   const nonce = key.nonce();
@@ -24,21 +31,27 @@ export function encrypt(key: EncryptionKey, plaintext: string, associatedData: s
 export function decrypt(key: EncryptionKey, encrypted: string, associatedData: string): string {
   const [format, keyId, nonce, body, ...more] = encrypted.split('.');
   if (format !== version || !keyId || !nonce || !body || more.length > 0) throw unreadable('this version does not support its format');
-  if (keyId !== key.id) throw unreadable(`it was encrypted with key ${keyId}, but the current key is ${key.id}`);
+  if (!canDecrypt(key, encrypted) && key.retired?.includes(keyId))
+    throw unreadable(`its key ${keyId} was retired or lost`, 'Apply the plan to store the value again, then repeat this command.');
+  if (!canDecrypt(key, encrypted)) throw unreadable(`it was encrypted with key ${keyId}, but the current key is ${key.id}`);
 
   const bytes = Buffer.from(body, 'base64url');
   const nonceBytes = Buffer.from(nonce, 'base64url');
   if (nonceBytes.length !== 12 || bytes.length < tagLength) throw unreadable('it is truncated');
-  const decipher = createDecipheriv('aes-256-gcm', key.key, nonceBytes, { authTagLength: tagLength });
-  decipher.setAAD(authenticated(keyId, associatedData));
-  decipher.setAuthTag(bytes.subarray(-tagLength));
-  try {
-    return decipher.update(bytes.subarray(0, -tagLength), undefined, 'utf8') + decipher.final('utf8');
-  } catch {
-    throw unreadable('it was modified or belongs to another record');
+  for (const one of keysFor(key, encrypted)) {
+    const decipher = createDecipheriv('aes-256-gcm', one.key, nonceBytes, { authTagLength: tagLength });
+    decipher.setAAD(authenticated(keyId, associatedData));
+    decipher.setAuthTag(bytes.subarray(-tagLength));
+    try {
+      return decipher.update(bytes.subarray(0, -tagLength), undefined, 'utf8') + decipher.final('utf8');
+    } catch {
+      // Try the next key.
+    }
   }
+  throw unreadable('it was modified or belongs to another record');
 }
 
 const authenticated = (keyId: string, associatedData: string) => Buffer.from(`${version}.${keyId}\n${associatedData}`);
 
-const unreadable = (why: string) => new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `Cannot decrypt a stored value: ${why}.` });
+const unreadable = (why: string, hint?: string) =>
+  new LockkeeperError({ code: 'SEAL_UNREADABLE', message: `Cannot decrypt a stored value: ${why}.`, ...(hint && { hint }) });

@@ -15,6 +15,7 @@ import { requeueOpenWork } from '../lifecycle/control/open-work.ts';
 import type { StateMachineTask } from '../lifecycle/control/receive-task.ts';
 import { closeEarly, failIfLedgerUnreadable } from '../lifecycle/finish/close-early.ts';
 import { finalizePlan, finalizeRun, readForFinalize } from '../lifecycle/finish/finalize.ts';
+import { verifyKeys } from '../lifecycle/prepare/verify-keys.ts';
 import { verifyScopeReadable } from '../lifecycle/prepare/verify-ledger.ts';
 import { withDerivedUses } from '../lifecycle/transfer/derive-uses.ts';
 import { followMovesForRemoval } from '../lifecycle/transfer/follow-moves.ts';
@@ -104,7 +105,11 @@ function afterMoves(prepare: Step): Step {
 function unlessStopped(step: Step): Step {
   return (ports, run) => {
     if (isCancelled(run)) return endCancelled(ports, run);
-    return hasCrashed(run) ? endCrashedPrepare(ports, run) : failIfLedgerUnreadable(ports, run, () => withDerivedUses(ports, run, () => step(ports, run)));
+    if (hasCrashed(run)) return endCrashedPrepare(ports, run);
+    return failIfLedgerUnreadable(ports, run, async () => {
+      await verifyKeys(ports, run);
+      await withDerivedUses(ports, run, () => step(ports, run));
+    });
   };
 }
 

@@ -19,7 +19,7 @@ const exempt: readonly string[] = Object.values({
   ],
   'needs a real tool or state backend': ['STATE_NOT_KEPT', 'STATE_NOT_LOCKED', 'WORKSPACE_KEPT', 'TOOL_WARNING'],
   'needs --sim': ['STACK_NOT_SIMULATED'],
-  'needs input that no step produces': ['SOURCE_TOO_LARGE', 'KEY_INVALID', 'MESSAGE_UNREADABLE', 'DRIFT_RECORD_INVALID'],
+  'needs input that no step produces': ['SOURCE_TOO_LARGE', 'KEY_INVALID', 'KEY_CHANGED', 'MESSAGE_UNREADABLE', 'DRIFT_RECORD_INVALID'],
   'is replaced by the new plan, so scenarios expect `stops` instead': ['PLAN_STALE'],
   'indicates a bug': ['INTERNAL'],
 }).flat();

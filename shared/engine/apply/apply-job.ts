@@ -25,15 +25,17 @@ import { isUnselectedLine, unselectedNote, unselectedResult } from '../inspect/d
 import { nothingToAccept } from '../inspect/drift-acceptance.ts';
 import { ignoredNote } from '../inspect/ignored-drift.ts';
 import { shownChanges, withPendingCreates } from '../inspect/inspect.ts';
-import { fingerprintOnceOutputs, recordedOnceOutputs } from '../inspect/once-outputs.ts';
+import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
 import { parentOf } from '../inspect/parent.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import { findFailedEvent, findFailedInput, type LineDependency, readDependencies, resolveLine } from '../values/inputs.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
+import { notingFingerprints, renewEntries } from '../values/renew-entries.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
+import { fingerprintOnceOutputs, storedOnceOutputs } from '../values/stored-once.ts';
 import { applyAction } from './action.ts';
 import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
 import { applyStep } from './apply-step.ts';
@@ -67,7 +69,7 @@ export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, s
   const attempt = { holder: lockHolder(run.id, line.spec.id, line.attempt), until: line.until };
   const begun = withPendingCreates(call, ledger);
   const job = {
-    ports,
+    ports: notingFingerprints(ports),
     run,
     scope,
     line,
@@ -82,8 +84,15 @@ export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, s
   };
   const noResource = op.manual || op.action ? (nothingToAdopt(job, []) ?? nothingToAccept(job)) : undefined;
   if (noResource) return { result: { ...emptyResult, status: 'blocked', problem: noResource } };
-  if (op.manual) return oneTimeResult(job, await applyStep(job, op.manual));
-  if (op.action) return oneTimeResult(job, await applyAction(job, op.action));
+  const outcome = await applyByKind(job, secrets);
+  if ('result' in outcome && ['applied', 'unchanged'].includes(outcome.result.status)) await renewEntries(job);
+  return outcome;
+}
+
+async function applyByKind(job: ApplyContext, secrets: RunSecrets): Promise<JobOutcome> {
+  const { manual, action } = job.op;
+  if (manual) return oneTimeResult(job, await applyStep(job, manual));
+  if (action) return oneTimeResult(job, await applyAction(job, action));
   return toJobResult(job, secrets, await applyLine(job));
 }
 
@@ -158,7 +167,7 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
     return { result: { ...seen, outputs: {}, status: 'failed', problem: outcome.problem, ...notes } };
   }
 
-  const given = { ...reuseOnceOutputs(job, secrets, outcome.resources), ...outcome.outputs };
+  const given = { ...reuseOnceOutputs(job, secrets, outcome.resources), ...(await storedOnceOutputs(job, outcome.resources)), ...outcome.outputs };
   // If the line has a redeploy, deployment outputs come from that redeploy instead (P8).
   const pollsOutputs = line.spec.dependants.length > 0 && line.spec.redeployedBy === undefined;
   const awaited: ExternalOutputs = pollsOutputs ? await pollLineOutputs(job, given) : { outputs: given };
@@ -181,7 +190,7 @@ async function toJobResult(job: ApplyContext, secrets: RunSecrets, outcome: Appl
   return { result, secret: stored.secret };
 }
 
-/** Recovers once-only outputs from an earlier round of this run for dependents that were waiting, if their fingerprints still match the ledger. */
+/** For a run that an older version began: recovers once-only outputs from an earlier round, if their fingerprints still match the ledger. */
 function reuseOnceOutputs({ ports, run, line, op }: ApplyContext, secrets: RunSecrets, resources: readonly EvaluatedResource[]): Outputs {
   const { sealed } = line as RunLine;
   const carried = Object.entries(recordedOnceOutputs(resources));

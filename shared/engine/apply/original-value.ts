@@ -5,14 +5,14 @@ import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { Previous } from '../../model/op/resource.ts';
 import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { decrypt, encrypt } from '../../secrets/encryption.ts';
+import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from '../inspect/context.ts';
 
 const previousSchema = z.object({ secret: z.string(), form: z.record(z.string(), scalar).optional() });
 
 /** Binds the encrypted value to one resource. */
-const encryptionContext = (identity: Identity): string => `original ${identityHash(identity)}`;
+export const originalContext = (identity: Identity): string => `original ${identityHash(identity)}`;
 
 /**
  * Captures the value of a resource that Lockkeeper is about to overwrite for the first time: one that is adopted, or was recreated outside
@@ -32,16 +32,16 @@ export function captureOriginal(
   const found = job.op.capture?.(change.key, reading, job.params);
   if (found) job.ports.redactor.register(found.secret, `original value of ${change.label}`);
   const of = fingerprint(job.ports.keys.fingerprint, live.hash);
-  return { id: live.id, of, ...(found ? { sealed: encrypt(job.ports.keys.sealing, JSON.stringify(found), encryptionContext(identity)) } : {}) };
+  return { id: live.id, of, ...(found ? { sealed: encrypt(job.ports.keys.sealing, JSON.stringify(found), originalContext(identity)) } : {}) };
 }
 
 const takesOver = (verdict: Extract<EvaluatedResource['verdict'], { do: 'update' }>, entry: Entry | undefined): boolean =>
   verdict.adopts === true || verdict.replaced === true || (entry?.createdBy === 'adopted' && (entry.original !== undefined || entry.updatedBy === undefined));
 
-/** Decrypts the original value and registers it for masking. Undefined if it could not be captured. @throws LockkeeperError SEAL_UNREADABLE. */
+/** Decrypts the original value and registers it for masking. Undefined if it could not be captured or its key is lost. @throws LockkeeperError SEAL_UNREADABLE. */
 export function decryptOriginal({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry, { sealed }: Original): Previous | undefined {
-  if (sealed === undefined) return undefined;
-  const { data } = previousSchema.safeParse(JSON.parse(decrypt(keys.sealing, sealed, encryptionContext(entry))));
+  if (sealed === undefined || !canDecrypt(keys.sealing, sealed)) return undefined;
+  const { data } = previousSchema.safeParse(JSON.parse(decrypt(keys.sealing, sealed, originalContext(entry))));
   if (!data)
     throw new LockkeeperError({
       code: 'SEAL_UNREADABLE',

@@ -15,6 +15,8 @@ export interface OutsideEdit {
   readonly replaced?: boolean;
   /** The plan has also changed since that run, so the diff mixes drift with planned changes. */
   readonly wantsOther?: true;
+  /** The key of the recorded fingerprint is lost, so the difference may also come from the plan. */
+  readonly keyLost?: true;
   /** `lockkeeper absorb` can copy at least one live value into the plan file. */
   readonly absorbs: boolean;
 }
@@ -29,7 +31,8 @@ export function buildDriftProblem(line: string, ways: SuggestedCommands, edits: 
   const { reconcile, absorb, accept } = ways;
   const absorbs = edits.some((edit) => edit.absorbs);
   const details = { line, ...first, ways: { reconcile, accept, ...(absorbs ? { absorb } : {}) }, ...(others.length === 0 ? {} : { edits }) };
-  return { code: 'DRIFT_CHANGED', message, hint: driftHint(ways, absorbs), details };
+  const caveat = edits.some(({ keyLost }) => keyLost) ? ` ${lostKeyCaveat}` : '';
+  return { code: 'DRIFT_CHANGED', message: `${message}${caveat}`, hint: driftHint(ways, absorbs), details };
 }
 
 export function mergeDriftProblems(line: string, ways: SuggestedCommands, problems: readonly Problem[]): Problem {
@@ -56,4 +59,5 @@ const severalText = (edits: readonly OutsideEdit[]): string => {
   return [...named, ...(edits.length > maxListed ? [`and ${edits.length - maxListed} more`] : [])].join('; ');
 };
 
+const lostKeyCaveat = 'This is assumed: the key that would tell an outside change from a change of the plan was lost or retired.';
 const diffCaveat = 'The diff compares live state with the current plan file, because the last applied value is not stored in plain text.';

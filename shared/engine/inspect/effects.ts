@@ -13,7 +13,7 @@ export type EffectContext = Pick<InspectContext, 'ports' | 'op' | 'call'>;
 /** The writes that a line would make, in the form used for approval. */
 export function effectsOf(job: EffectContext & Pick<InspectContext, 'run'>, resources: readonly EvaluatedResource[]): Effect[] {
   return sortEffects(
-    resources.flatMap(({ change, live, verdict, standing, users = [] }) => {
+    resources.map(asApproved).flatMap(({ change, live, verdict, standing, users = [] }) => {
       if (verdict.do === 'take' && live) return [takeEffect(job, change, live)];
       if (verdict.do === 'replace') {
         const effect = effectOf(job, change, 'replace', live);
@@ -32,6 +32,10 @@ const takeEffect = (job: EffectContext, change: ResourceChange, live: LiveResour
   ...effectOf(job, { ...change, fields: [] }, 'move', live),
   after: fingerprint(job.ports.keys.fingerprint, hashOfValue(live.id)),
 });
+
+/** Repeating a create whose response was lost is still that create. */
+const asApproved = (resource: EvaluatedResource): EvaluatedResource =>
+  resource.verdict.do === 'replace' && resource.verdict.again ? { ...resource, live: undefined, verdict: { do: 'create' } } : resource;
 
 /** Plan document entries for resources that the line reads but does not write. A refused line has none. */
 export function readOnlyEffectsOf(job: EffectContext, resources: readonly EvaluatedResource[]): Effect[] {

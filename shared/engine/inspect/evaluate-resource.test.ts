@@ -111,7 +111,11 @@ describe('the verdict on one resource', () => {
     ['our own half-done update, as predicted', { wants: 'update', live: live('foretold'), entry: entry({ foretells: of('foretold') }) }, 'update'],
     ['a half-done update that is done', { wants: 'unchanged', live: live('wanted'), entry: entry({ foretells: of('wanted') }) }, 'refresh'],
     ['an orphan that is wanted again', { wants: 'unchanged', live: live('recorded'), entry: entry({ orphan: true }) }, 'refresh'],
-    ['a fingerprint under another key (R1.79)', { wants: 'update', live: live('x'), entry: entry({ fingerprint: { key: 'older', mac: 'm' } }) }, 'update'],
+    [
+      'a fingerprint under another key (R1.79)',
+      { wants: 'update', live: live('x'), entry: entry({ fingerprint: { key: 'older', mac: 'm' } }) },
+      'refuse DRIFT_CHANGED changed',
+    ],
     ['an intent whose resource is there as predicted', { wants: 'unchanged', live: live('wanted'), entry: intent() }, 'own'],
     ['an intent whose resource was edited since', { wants: 'update', live: live('edited', { createdAt: born }), entry: intent() }, 'update'],
     ['an intent, and a resource older than it', { wants: 'update', live: live('x', { createdAt: born - 1_000 }), entry: intent() }, 'refuse ADOPT_REQUIRED'],

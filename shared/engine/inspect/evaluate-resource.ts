@@ -49,8 +49,8 @@ export type Verdict =
   | { readonly do: 'leave'; readonly drift?: DriftItem; readonly ignored?: NonNullable<ScannedResource['ignored']> }
   /** A protected line takes a resource from the lower-ranking scope `from` (P10). Nothing is written to the provider. */
   | { readonly do: 'take'; readonly from: string }
-  /** Delete and recreate our resource at a user's request. */
-  | { readonly do: 'replace' }
+  /** Delete and recreate our resource at a user's request or, with `again`, because the create's one-time outputs were lost. */
+  | { readonly do: 'replace'; readonly again?: true }
   /** `adopts`: overwrites a resource that Lockkeeper did not create. `pointer`: the first update by an op that {@link Op.promotes}. */
   | { readonly do: 'update'; readonly drift?: DriftItem; readonly replaced?: true; readonly adopts?: true; readonly pointer?: true }
   | { readonly do: 'refuse'; readonly problem: Problem; readonly drift?: DriftItem };
@@ -98,12 +98,16 @@ function evaluateManaged(evidence: Evidence, entry: Entry, live: LiveResource): 
   if (!replaced && isOnlyKept(entry, live)) return evaluateUnmanaged(evidence);
   const isAsRecorded =
     entry.fingerprint !== undefined && evidence.foundAsRecorded !== undefined && compareFingerprints(entry.fingerprint, evidence.foundAsRecorded) === 'same';
-  if (!replaced && (recorded !== 'different' || isInterruptedWrite || isAsRecorded)) return { do: 'update' };
+  if (!replaced && ((recorded !== 'different' && !isUnverifiable(evidence)) || isInterruptedWrite || isAsRecorded)) return { do: 'update' };
   const drift = driftOf(evidence, 'changed', replaced);
   // mutation-point: drift.needs-reconcile
   if (evidence.reconcile) return replaced ? { do: 'update', drift, replaced: true } : { do: 'update', drift };
   return { do: 'refuse', problem: changedOutside(evidence, entry, replaced), drift };
 }
+
+/** Whether the entry's fingerprint key is lost, so that a difference from the plan may be an outside change. */
+const isUnverifiable = ({ entry, found }: Evidence): boolean =>
+  entry?.fingerprint !== undefined && found !== undefined && compareFingerprints(entry.fingerprint, found) === 'not-comparable';
 
 /** Whether the resource was adopted with `keep` and never written. The first write then counts as an adoption. */
 const isOnlyKept = (entry: Entry, live: LiveResource): boolean =>
@@ -141,14 +145,16 @@ export function isWrittenAround(begunAt: number | undefined, { changedAt, opaque
 export const matchesPendingWrite = (entry: Entry, found: Fingerprint | undefined): boolean =>
   entry.foretells !== undefined && found !== undefined && compareFingerprints(entry.foretells, found) === 'same';
 
-function driftOf({ op, line, change, live, entry, reconcile }: Evidence, kind: 'changed' | 'missing', replaced = false): DriftItem {
+function driftOf(evidence: Evidence, kind: 'changed' | 'missing', replaced = false): DriftItem {
+  const { op, line, change, live, entry, reconcile } = evidence;
+  const changed = isUnverifiable(evidence) ? 'possibly changed' : 'changed';
   const id = live?.id ?? entry?.id;
   const resource = { key: change.key, label: change.label, ...(id === undefined ? {} : { id }) };
   const lost = entry?.original ? ', and its value from before Lockkeeper adopted it is discarded' : '';
   const message =
     kind === 'missing'
       ? `${change.label} was deleted outside Lockkeeper. Applying creates it again${lost}.`
-      : `${change.label} was ${replaced ? 'deleted and recreated' : 'changed'} outside Lockkeeper${reconcile ? '; reconciling restores the planned state' : ''}.`;
+      : `${change.label} was ${replaced ? 'deleted and recreated' : changed} outside Lockkeeper${reconcile ? '; reconciling restores the planned state' : ''}.`;
   return { kind, adapter: op.adapter, op: op.name, line, resource, message, ...(replaced ? { replaced: true as const } : {}) };
 }
 
@@ -165,6 +171,7 @@ function changedOutside(evidence: Evidence, entry: Entry, replaced: boolean): Pr
     run,
     ...(replaced ? { replaced } : {}),
     ...(wantsOther ? { wantsOther } : {}),
+    ...(!replaced && isUnverifiable(evidence) && { keyLost: true }),
     absorbs: !replaced && !wantsOther && change.fields.some(({ before, after }) => before.state === 'literal' && after.state === 'literal'),
   };
   return buildDriftProblem(line, ways, [edit]);

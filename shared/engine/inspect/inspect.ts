@@ -59,7 +59,7 @@ export async function inspect(job: InspectContext): Promise<Inspection> {
   const refused = refusalOf(job, resources);
   // A line outside the run's selection is only read, so it is never refused.
   if (isUnselectedLine(run, line)) return { reading, resources };
-  const own = reidentifiedByRecipe(job, resources) ?? onceRefusal(job, resources) ?? refused ?? secretInKey(ports, changes);
+  const own = reidentifiedByRecipe(job, resources) ?? (await onceRefusal(job, resources, reading)) ?? refused ?? secretInKey(ports, changes);
   const refusal = own ?? (overrides.accepted ? undefined : (nothingToAdopt(job, resources) ?? nothingToAccept(job)));
   return { reading, resources, ...(refusal ? { refusal } : {}), ...overrides };
 }
@@ -82,9 +82,9 @@ async function readLive(job: InspectContext): Promise<{ reading: Reading<unknown
     registerOnce(job, reading.outputs, changes);
     return { reading, changes: changes.map((change) => hideSecrets(job, revealListedValues(ports, line.spec.shows ?? [], change))) };
   } catch (error) {
-    const [spent] = unavailableOnceInputs(params);
-    if (spent === undefined || !(error instanceof LockkeeperError) || error.code !== 'PARAM_INVALID') throw error;
-    return { refusal: onceOutputUnavailable(line.spec.id, spent.ref, spent.parts, error.message) };
+    const spent = unavailableOnceInputs(params);
+    if (spent.length === 0 || !(error instanceof LockkeeperError) || error.code !== 'PARAM_INVALID') throw error;
+    return { refusal: await onceOutputUnavailable(job, spent, error.message) };
   }
 }
 
@@ -212,13 +212,14 @@ function onceFields(
   job: InspectContext,
   before: Entry | undefined,
   createdBy: Entry['createdBy'],
-): Pick<Entry, 'onceFingerprints' | 'onceInputs' | 'onceValues' | 'replaces'> {
+): Pick<Entry, 'onceFingerprints' | 'onceOutputs' | 'onceInputs' | 'onceValues' | 'replaces'> {
   const inputs = onceInputs(job);
-  const given = createdBy === before?.createdBy ? before.onceFingerprints : undefined;
+  const isSameResource = createdBy === before?.createdBy || (before?.createdBy === 'intent' && createdBy === 'lockkeeper');
+  const { onceFingerprints: given, onceOutputs } = (isSameResource && before) || {};
   const replaces = before?.replaces?.run === job.run.id ? before.replaces : undefined;
   const values = inputs ? onceValues(job, before) : [];
   const written = { ...(inputs ? { onceInputs: inputs } : {}), ...(values.length > 0 ? { onceValues: values } : {}) };
-  return { ...written, ...(given ? { onceFingerprints: given } : {}), ...(replaces ? { replaces } : {}) };
+  return { ...written, ...(given ? { onceFingerprints: given } : {}), ...(onceOutputs && { onceOutputs }), ...(replaces ? { replaces } : {}) };
 }
 
 /** Marks a write as needing a redeploy before it is sent, so that a crash cannot lose the redeploy. The redeploy clears the mark (P8). */

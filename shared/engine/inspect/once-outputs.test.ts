@@ -5,7 +5,9 @@ import { approvedRun, deployedTo, plannedIn } from '../../../test/support/harnes
 import { decryptableRunItems } from '../../../test/support/invariants/run-secrets.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import type { Run } from '../../model/run/run.ts';
+import { always } from '../../ports/condition.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 
 let harness: Harness;
@@ -29,8 +31,14 @@ async function commanded(commit: string, lines: readonly object[], options: Part
 }
 const lineOf = async (run: Run, id: string) => (await harness.report(run.id)).lines.find((line) => line.id === id);
 
+/** Leaves only fingerprints, as older versions did. */
+async function dropStoredValues(): Promise<void> {
+  for (const { pk, sk, entries } of harness.memory.items((item) => item.sk.startsWith('LEDGER#')))
+    await harness.memory.table.write({ pk, sk }, { set: { entries: (entries as Entry[]).map(({ onceOutputs: _dropped, ...entry }) => entry) } }, always);
+}
+
 describe('a once-only output', () => {
-  it('is written once and then tracked only by fingerprints (R1.80, R1.81, I3)', async () => {
+  it('is written once and never stored in plain text (R1.80, R1.81, I3)', async () => {
     expect((await release('one')).outcome).toBe('complete');
     expect([value('y'), value('z')]).toEqual(['told-once-of-id-1', 'told-once-of-id-1 of 1']);
     expect(await entryOf('p')).toMatchObject({ onceFingerprints: { once: { mac: expect.any(String) } } });
@@ -46,7 +54,7 @@ describe('a once-only output', () => {
   it.each<[string, string, (b: Harness) => void, readonly object[]]>([
     ['was changed outside Lockkeeper', 'was changed outside Lockkeeper', (b) => void b.provider.edit('y', 'by hand'), [producer, dependent]],
     ['is gone', 'would be created', (b) => b.provider.remove('y'), [producer, dependent]],
-    ['would get one thing more', 'would be created', () => undefined, [producer, { ...dependent, things: { ...dependent.things, w: '1' } }]],
+    ['would get it once more', 'would be created', () => undefined, [producer, { ...dependent, things: { ...dependent.things, w: { from: 'p.once' } } }]],
     ['is a new line', 'would be created', () => undefined, [producer, dependent, { id: 'e', things: { v: { from: 'p.once' } } }]],
     [
       'has another text around it',
@@ -54,8 +62,9 @@ describe('a once-only output', () => {
       () => undefined,
       [producer, { id: 'd', things: { y: { from: 'p.once' }, z: '${lines.p.once} or ${lines.p.value}' } }],
     ],
-  ])('is unavailable to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE, R1.81)', async (_what, why, happens, lines) => {
+  ])('is unavailable, if it was not stored, to a line that %s, even when reconciling (OUTPUT_UNAVAILABLE, R1.81)', async (_what, why, happens, lines) => {
     await release('one');
+    await dropStoredValues();
     happens(harness);
     const before = harness.provider.names();
     const planned = await commanded('two', lines, { reconcile: true }, 'plan');

@@ -3,27 +3,22 @@ import { listed } from '../../errors/quoted.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { Outputs, ResourceChange } from '../../model/op/resource.ts';
+import type { Outputs, Reading, ResourceChange } from '../../model/op/resource.ts';
 import { hashOfValue, type OncePart, type ResolvedParams, type Value } from '../../model/op/value.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
+import { recreateAdvice } from '../values/recreate-advice.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
 
 /**
  * Once-only outputs are values, such as generated passwords, that a provider returns only on create. The producer's entry stores their
- * fingerprints (`onceFingerprints`), as does each consumer's (`onceInputs`). Later runs have only the fingerprints: a consumer that still
- * matches is left unchanged, and any other is refused because the value is no longer available.
+ * fingerprints (`onceFingerprints`), as does each consumer's (`onceInputs`). They decide if the value itself is not stored, as in entries of
+ * older versions: a resource that still has it is left unchanged, and one that would need it is refused.
  */
 
-export function fingerprintOnceOutputs(
-  { ports, op, line }: Pick<InspectContext, 'ports' | 'op' | 'line'>,
-  outputs: Outputs,
-): Readonly<Record<string, Fingerprint>> {
-  const once = Object.entries(declaredOutputs(op, line.spec.params)).filter(([name, spec]) => spec.once && outputs[name] !== undefined);
-  return Object.fromEntries(once.map(([name]) => [name, fingerprint(ports.keys.fingerprint, hashOfValue(outputs[name] as string))]));
-}
+export { fingerprintOnceOutputs } from '../values/stored-once.ts';
 
 export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'line'>, outputs: Outputs): Outputs {
   const declared = declaredOutputs(op, line.spec.params);
@@ -34,12 +29,12 @@ export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'li
 export const recordedOnceOutputs = (resources: readonly Pick<EvaluatedResource, 'standing'>[]): Readonly<Record<string, Fingerprint>> =>
   Object.assign({}, ...resources.map(({ standing }) => standing.entry?.onceFingerprints ?? {})) as Record<string, Fingerprint>;
 
-/** Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if a fingerprint is missing or uses another key. */
+/** Combines a parameter's literal text and once-only fingerprints into one fingerprint. Undefined if one is missing. They only name a value, so their key does not matter. */
 function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fingerprint | undefined {
   const pieces: string[] = [];
   for (const part of parts) {
     if (typeof part === 'string') pieces.push(`text ${part}`);
-    else if (part.once?.key === key.id) pieces.push(`once ${part.once.mac}`);
+    else if (part.once) pieces.push(`once ${part.once.mac}`);
     else return undefined;
   }
   return fingerprint(key, sha256(JSON.stringify(pieces)));
@@ -85,8 +80,7 @@ export const hasOnceInputs = (entry: Entry, inputs: Readonly<Record<string, Fing
   Object.values(inputs).every((input) => Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) === 'same'));
 
 /** Parameters built from once-only values that are no longer available. */
-export const unavailableOnceInputs = (params: ResolvedParams): readonly Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'parts'>[] =>
-  onceLeaves(params).filter(({ value }) => value.kind === 'keep');
+export const unavailableOnceInputs = (params: ResolvedParams): readonly OnceInput[] => onceLeaves(params).filter(({ value }) => value.kind === 'keep');
 
 /** Turns unavailable once-only values from `keep` into `pending`, so that the op reads and hashes the full live value. */
 export function paramsForRead(params: ResolvedParams): ResolvedParams {
@@ -102,40 +96,54 @@ function mapLeaves(params: ResolvedParams, change: (value: Value) => Value): Res
   return Object.fromEntries(Object.entries(params).map(([name, node]) => [name, mapped(node)]));
 }
 
+type OnceInput = Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'parts'>;
+
 /**
- * Refuses a line that would need an unavailable once-only value: its fingerprint is unknown, or a resource is missing, has drifted or was
- * written with another value. Reconciling cannot help, because there is no value to write.
+ * Refuses a line that would need an unavailable once-only value: its fingerprint is unknown, or a resource that takes it is missing, has
+ * drifted or was written with another value. Reconciling cannot help, because there is no value to write.
  */
-export function onceRefusal({ ports, params, line }: InspectContext, resources: readonly EvaluatedResource[]): Problem | undefined {
-  const spent = onceLeaves(params).filter(({ value }) => value.kind === 'keep');
-  for (const { ref, parts } of spent) {
-    const input = fingerprintInput(ports.keys.fingerprint, parts);
-    if (!input) return onceOutputUnavailable(line.spec.id, ref, parts, 'there is no usable record of that value');
-    for (const resource of resources) {
-      const why = describeMismatch(resource, { [ref]: input }, ports.keys.fingerprint);
-      if (why !== undefined) return onceOutputUnavailable(line.spec.id, ref, parts, `${resource.change.label} ${why}`);
-    }
-  }
-  return undefined;
+export async function onceRefusal(job: InspectContext, resources: readonly EvaluatedResource[], reading: Reading<unknown>): Promise<Problem | undefined> {
+  const spent = unavailableOnceInputs(job.params);
+  if (spent.length === 0) return undefined;
+  const key = job.ports.keys.fingerprint;
+  const asPending = job.op.diff(paramsForRead(job.params), reading, job.call.context);
+  const refused = spent.flatMap((one) => {
+    const input = fingerprintInput(key, one.parts);
+    if (!input) return [{ ...one, why: 'there is no usable record of that value' }];
+    return resourcesTaking(one.ref, asPending, resources).flatMap((resource) => {
+      const why = describeMismatch(resource, input, key);
+      return why === undefined ? [] : [{ ...one, why: `${resource.change.label} ${why}` }];
+    });
+  });
+  return refused[0] && onceOutputUnavailable(job, refused, refused[0].why);
 }
 
-/** Explains how a resource differs from one written with these inputs; undefined if it matches. */
-function describeMismatch(
-  { live, verdict, standing: { entry } }: EvaluatedResource,
-  inputs: Readonly<Record<string, Fingerprint>>,
-  key: FingerprintKey,
-): string | undefined {
+/** The resources with a field that waits for `ref`. All of them if the op's diff does not say. */
+function resourcesTaking(ref: string, asPending: readonly ResourceChange[], resources: readonly EvaluatedResource[]): readonly EvaluatedResource[] {
+  const keys = asPending.filter(({ fields }) => fields.some(({ after }) => after.state === 'pending' && after.ref === ref)).map(({ key }) => key);
+  const taking = resources.filter(({ change }) => keys.includes(change.key));
+  return taking.length > 0 ? taking : resources;
+}
+
+/** Explains how a resource differs from one written with this input; undefined if it matches, or if a lost key hides the answer. */
+function describeMismatch({ live, verdict, standing: { entry } }: EvaluatedResource, input: Fingerprint, key: FingerprintKey): string | undefined {
   if (!live || verdict.do === 'replace') return 'would be created';
   if (!entry || entry.createdBy === 'intent') return 'was not written by this line';
-  const same = entry.fingerprint && entry.kept === live.kept && compareFingerprints(entry.fingerprint, fingerprint(key, live.hash)) === 'same';
-  if (entry.id !== live.id || !same) return 'was changed outside Lockkeeper';
-  return hasOnceInputs(entry, inputs) ? undefined : 'was written with another value';
+  const same = entry.fingerprint && entry.kept === live.kept && compareFingerprints(entry.fingerprint, fingerprint(key, live.hash)) !== 'different';
+  // The hash also changes when the plan sets other fields. The verdict has compared the recorded ones.
+  const hasOtherFields = verdict.do === 'update' && !verdict.drift && JSON.stringify(entry.recall) !== JSON.stringify(live.recall);
+  if (entry.id !== live.id || !(same || hasOtherFields)) return 'was changed outside Lockkeeper';
+  return Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) !== 'different') ? undefined : 'was written with another value';
 }
 
-/** Builds the OUTPUT_UNAVAILABLE problem, naming the lines that would have to be recreated. */
-export function onceOutputUnavailable(line: string, ref: string, parts: readonly OncePart[], why: string): Problem {
-  const producers = [...new Set(parts.flatMap((part) => (typeof part === 'string' ? [] : [splitReference(part.ref).line])))];
-  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producers, 'and')} was created: ${why.replace(/\.$/, '')}.`;
-  const hint = `Run \`lockkeeper recreate ${producers[0] ?? ''}\` to get a new value, or keep the value in a secret store and reference it with { secret }.`;
+/** Builds the OUTPUT_UNAVAILABLE problem. @param why explains the first input. */
+export async function onceOutputUnavailable(job: InspectContext, inputs: readonly OnceInput[], why: string): Promise<Problem> {
+  const line = job.line.spec.id;
+  const ref = inputs[0]?.ref ?? '';
+  const producersOf = (some: readonly OnceInput[]): string[] => [
+    ...new Set(some.flatMap(({ parts }) => parts.flatMap((part) => (typeof part === 'string' || part.available ? [] : splitReference(part.ref).line)))),
+  ];
+  const { hint, producers } = await recreateAdvice(job, producersOf(inputs));
+  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(inputs.slice(0, 1)), 'and')} was created: ${why.replace(/\.$/, '')}.`;
   return { code: 'OUTPUT_UNAVAILABLE', message, hint, details: { line, reference: ref, producers } };
 }

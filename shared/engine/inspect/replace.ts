@@ -3,6 +3,7 @@ import { identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { hasLostOnceOutputs } from '../values/stored-once.ts';
 import type { ApplyContext, EvaluatedResource, InspectContext } from './context.ts';
 
 /**
@@ -24,10 +25,14 @@ export function withReplacements(
   resources: readonly EvaluatedResource[],
   freshChanges: () => readonly ResourceChange[],
 ): EvaluatedResource[] {
-  if (!job.run.options.recreate?.includes(job.line.spec.id)) return [...resources];
+  const recreates = job.run.options.recreate?.includes(job.line.spec.id);
+  if (!recreates && !resources.some((resource) => hasLostOnceOutputs(job, resource))) return [...resources];
   const changes = new Map(freshChanges().map((change) => [change.key, change]));
   return resources.map((resource): EvaluatedResource => {
     const { live, verdict, change, standing } = resource;
+    if (hasLostOnceOutputs(job, resource) && pendingReplacement(job, standing.entry)?.id !== live?.id)
+      return { ...resource, change: changes.get(change.key) ?? change, verdict: { do: 'replace', again: true } };
+    if (!recreates) return resource;
     if (verdict.do === 'create') return pendingReplacement(job, standing.entry) ? { ...resource, verdict: { do: 'create' } } : resource;
     if (!live || isAlreadyRecreated(job, standing.entry)) return resource;
     if (mayReplace(job, resource, live)) {
@@ -57,12 +62,12 @@ const notOurs = ({ line, op }: InspectContext, change: ResourceChange) => ({
 export async function removeReplaced(job: ApplyContext, resources: readonly EvaluatedResource[]): Promise<ApplyContext> {
   const replaced = resources.filter(isReplaced).flatMap((resource) => (resource.live ? [{ ...resource, live: resource.live }] : []));
   const marked = await updateEntries(job, replaced, (entry, live) => {
-    if (pendingReplacement(job, entry)) return entry;
+    if (pendingReplacement(job, entry) || isIntent(entry)) return entry;
     return { ...entry, replaces: { run: job.run.id, id: live.id, before: fingerprint(job.ports.keys.fingerprint, live.hash) } };
   });
   for (const { live } of replaced) await job.op.destroy(live, job.call);
   return updateEntries(marked, replaced, (entry) => {
-    const { id: _id, fingerprint: _of, cleanAt: _clean, onceFingerprints: _gone, ...rest } = entry;
+    const { id: _id, fingerprint: _of, cleanAt: _clean, onceFingerprints: _gone, onceOutputs: _revoked, ...rest } = entry;
     return { ...rest, createdBy: 'intent', run: job.run.id, fence: job.tenure.fence, begunAt: job.ports.clock.now() };
   });
 }

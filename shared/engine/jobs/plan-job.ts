@@ -35,6 +35,7 @@ import { emptyResult } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
+import { storedOnceOutputs } from '../values/stored-once.ts';
 import { planAction, planStep } from './plan-one-time.ts';
 import { changesWithPendingNames, effectsWithPendingNames, namesOf, namesWithPlaceholders } from './planned-names.ts';
 import { buildScannedLine, withDriftAsUpdates } from './scan-result.ts';
@@ -54,7 +55,7 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
   if (run.stopping && !hasOpenToolJob(line)) return { result: { ...emptyResult, status: 'skipped' } };
   const { deferred, refusal } = line.spec;
   if (refusal) return { result: { ...emptyResult, status: 'blocked', problem: refusal } };
-  if (deferred !== undefined) return { result: { ...emptyResult, status: 'pending', waitingFor: 'the merge', notes: { 'planned after merge': deferred } } };
+  if (deferred !== undefined) return plannedAfterMerge(deferred);
   // Every job renews the lease, as in an apply. If it was lost, the approval check notices before anything is applied.
   if (isRechecking(run)) await enterLease(ports, runScope(run), run.id);
   const needs = await readDependencies(ports, run, line);
@@ -92,6 +93,7 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
   if (op.action) return { result: limitSizeIfNeeded(run, line, markUnscannable(run, await planAction(job, op.action))) };
   if (op.stack) return planStack({ ...job, line, secrets }, op.stack, isReadValid);
   const inspection = await inspect(job);
+  if (run.options.afterMerge && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE') return plannedAfterMerge('it needs a one-time output');
   return toJobResult(
     job,
     inspection,
@@ -99,6 +101,10 @@ export async function runPlanJob(ports: WorkerPorts, run: Run, line: RunLine, se
     await (isReadValid?.() ?? true),
   );
 }
+
+const plannedAfterMerge = (why: string): JobOutcome => ({
+  result: { ...emptyResult, status: 'pending', waitingFor: 'the merge', notes: { 'planned after merge': why } },
+});
 
 /** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
 function planWithPendingNames(job: Pick<InspectContext, 'ports' | 'op' | 'call' | 'params' | 'line'>, run: Run, ref: string): JobOutcome {
@@ -141,7 +147,7 @@ async function toJobResult(job: InspectContext, found: Inspection, pending: read
   }
   const inspection = isScan(run.kind) ? withDriftAsUpdates(found) : found;
   const awaited = await plannedOutputs(job, inspection);
-  const stored = storeOutputs(ports, line.spec, op, awaited.outputs);
+  const stored = storeOutputs(ports, line.spec, op, { ...(await storedOnceOutputs(job, inspection.resources)), ...awaited.outputs });
   const drift = [...driftOf(inspection.resources), ...(await findUnmanaged(job, inspection))];
   const wait = pending[0] === undefined ? {} : waitOf(pending[0]);
   const result: LineResult = {

@@ -4,6 +4,7 @@ import type { Effect } from '../../model/approval/effect.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { PreviousValue } from '../../model/ledger/previous-value.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
+import { canDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { holderLabels, ownRank, readUsers } from '../../store/lease/uses.ts';
@@ -54,6 +55,7 @@ export async function evaluateRestore(context: LedgerReadContext, entry: Entry):
   const reason = await outdatedSource(context, previous);
   if (reason !== undefined) return { do: 'leave', reason, uses: sources };
   if (sealed === undefined) return { do: 'leave', reason: `its previous value ${live.writeOnly ? 'is write-only' : 'was not kept'}`, uses: sources };
+  if (!canDecrypt(ports.keys.sealing, sealed)) return { do: 'leave', reason: 'the key of its previous value is lost', uses: sources };
   // An interrupted restore of a write-only value has changed the live fingerprint. Repeating it is still the approved effect.
   const before = restoring?.run === run.id ? restoring.found : found;
   return { do: 'restore', previous, sealed, live, found, effect: { ...entryEffect(entry, 'update'), before, after: previous.before } };

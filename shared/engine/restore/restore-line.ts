@@ -77,7 +77,7 @@ async function write(job: RestoreContext, entry: Entry, { previous: kept, sealed
   const { op, call } = await job.callOf(entry);
   await op.restore?.(live, value, call);
   const now = await op.lookup(toLookupTarget({ ...previous, key: entry.key }), call);
-  if (now && (now.writeOnly || compareFingerprints(kept.before, fingerprint(ports.keys.fingerprint, now.hash)) === 'same'))
+  if (now && (now.writeOnly || compareFingerprints(kept.before, fingerprint(ports.keys.fingerprint, now.hash)) !== 'different'))
     return record({ ...job, ledger }, intent, previous, now);
   throw new LockkeeperError({ code: 'PROVIDER_RESPONSE', message: `${op.adapter} accepted the previous value but does not show it.` });
 }
@@ -89,10 +89,12 @@ function record(job: RestoreContext, entry: Entry, { before, recorded, sealed, r
   // A write-only resource gets a new fingerprint with every write.
   const writeOnly = live.writeOnly &&
     sealed !== undefined && { copy: { of: found, sealed }, ...(wasInSync && { fingerprint: found, wrote: recorded.wrote ?? before }) };
+  // The recorded fingerprint may have a key that was retired since.
+  const renewed = wasInSync && recorded.fingerprint?.key !== found.key && { fingerprint: found };
   const previous = earlier?.after && compareFingerprints(earlier.after, before) === 'same' ? { ...earlier, after: found } : earlier;
   const previousOutcome = previousUndoOutcome(job);
   const restored = restoring ? { ...previousOutcome, restored: [...(previousOutcome.restored ?? []), entry.label] } : undefined;
-  return replaceEntry(job, entry, { ...withRecordedValue(entry, recorded), ...writeOnly, ...(previous && { previous }) }, restored);
+  return replaceEntry(job, entry, { ...withRecordedValue(entry, recorded), ...renewed, ...writeOnly, ...(previous && { previous }) }, restored);
 }
 
 async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {

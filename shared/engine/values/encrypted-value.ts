@@ -4,15 +4,15 @@ import type { Previous } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { decrypt, encrypt } from '../../secrets/encryption.ts';
 
-const associatedData = (identity: Identity): string => `previous ${identityHash(identity)}`;
+export const previousContext = (identity: Identity): string => `previous ${identityHash(identity)}`;
 
 /** Encrypts a value, bound to one resource. */
 export const encryptValue = ({ keys }: Pick<WorkerPorts, 'keys'>, identity: Identity, value: Previous): string =>
-  encrypt(keys.sealing, JSON.stringify(value), associatedData(identity));
+  encrypt(keys.sealing, JSON.stringify(value), previousContext(identity));
 
 /** Decrypts a value and masks it from now on, because a provider's error may quote it. @throws LockkeeperError SEAL_UNREADABLE. */
 export function decryptValue({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry, sealed: string): Previous {
-  const value = JSON.parse(decrypt(keys.sealing, sealed, associatedData(entry))) as Previous;
+  const value = JSON.parse(decrypt(keys.sealing, sealed, previousContext(entry))) as Previous;
   // A value such as `production` is already public in the label, which masking would garble.
   const secrets = [value.secret, ...stringsIn(value.secret)].filter((text) => !entry.label.includes(text));
   for (const secret of secrets) redactor.register(secret, `the previous value of ${entry.label}`);

@@ -1,6 +1,8 @@
+import { LockkeeperError } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
+import { type Keys, type KeyUse, keyUses, ringIds } from '../../secrets/key-ring.ts';
 import { deriveRunKey, type EncryptionKey, freshSalt } from '../../secrets/keys.ts';
 import { decryptSecretSet, type SecretSet } from '../../secrets/secret-set.ts';
 import { runSecretsKey } from '../../table/keys.ts';
@@ -17,10 +19,23 @@ export interface RunSecrets extends SecretSet {
  */
 export async function decryptRunSecrets({ table, keys, redactor }: Pick<WorkerPorts, 'table' | 'keys' | 'redactor'>, run: Run): Promise<RunSecrets> {
   const item = await table.get(runSecretsKey(run.id));
+  if (item?.['keys']) await useKeysOfRun(keys, item['keys'] as Record<KeyUse, string[]>);
   const { sealed, salt } = (item ?? { salt: freshSalt(keys.sealing) }) as { sealed?: string; salt?: string };
   const set = sealed === undefined ? { references: {}, failures: {}, credentials: {} } : decryptSecretSet(keys.sealing, run.id, sealed, redactor);
   // Older versions stored no salt and encrypted outputs with the installation's key.
   return { ...set, ofOutputs: salt === undefined ? keys.sealing : deriveRunKey(keys.sealing, salt) };
+}
+
+/** This process may have read the keys before a rotation, or after someone replaced one. */
+async function useKeysOfRun(keys: Keys, ofRun: Readonly<Record<KeyUse, readonly string[]>>): Promise<void> {
+  if (keyUses.some((use) => ringIds(keys[use]).join() !== ofRun[use].join())) await keys.reload?.();
+  const replaced = keyUses.find((use) => !ringIds(keys[use]).includes(ofRun[use][0] ?? ''));
+  if (replaced)
+    throw new LockkeeperError({
+      code: 'SEAL_UNREADABLE',
+      message: `The ${replaced} key was replaced during this run.`,
+      hint: 'Restore the key, then run again.',
+    });
 }
 
 /**

@@ -8,6 +8,7 @@ import { environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { absent, equal } from '../../ports/condition.ts';
 import { credentialsOf, opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { ringsOf } from '../../secrets/key-ring.ts';
 import { freshSalt } from '../../secrets/keys.ts';
 import { encryptSecretSet, resolveSecretSet, type SecretSet } from '../../secrets/secret-set.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
@@ -111,7 +112,7 @@ async function store(ports: Pick<Ports, 'keys' | 'table' | 'clock' | 'ids'>, run
   const found = await ports.table.get(key);
   const salt = found?.['salt'] ?? freshSalt(ports.keys.sealing);
   const ttl = Math.floor(ports.clock.now() / 1000) + runLifetime;
-  const put = { sealed: encryptSecretSet(ports.keys.sealing, run.id, set), salt, round: run.round, sealedIn: run.phase, ttl };
+  const put = { sealed: encryptSecretSet(ports.keys.sealing, run.id, set), salt, keys: ringsOf(ports.keys), round: run.round, sealedIn: run.phase, ttl };
   const stored = await write(ports, key, { put }, found ? equal('writeId', found['writeId'] as string) : absent);
   if (!stored.won) throw new RetryLater(`another step of run ${run.id} has stored its secrets`, 0);
   if (ports.clock.now() > (run.step?.until ?? 0)) await deleteIfRunStopped(ports, run);

@@ -65,6 +65,8 @@ export interface Entry {
   readonly use?: true;
   /** Fingerprints of the once-only outputs returned when the resource was created. */
   readonly onceFingerprints?: Readonly<Record<string, Fingerprint>>;
+  /** Those outputs, encrypted with the long-lived key, and the environment of the run that received them. */
+  readonly onceOutputs?: { readonly sealed: string; readonly environment: string };
   /** Fingerprints of other lines' once-only outputs used in the last write, by reference. */
   readonly onceInputs?: Readonly<Record<string, Fingerprint>>;
   /** Fingerprints of written values that contained a once-only output, so that they can be masked when read back. */

@@ -50,7 +50,9 @@ export function withRecordedValue(entry: Entry, recorded: RecordedValue): Entry 
 export const withoutRestoreState = ({ previous: _previous, copy: _copy, ...entry }: Entry): Entry => entry;
 
 /** For receipts: they are permanent, and would otherwise collect every rotated secret. */
-export function withoutKeptValues(entry: Entry): Entry {
+export const withoutKeptValues = ({ onceOutputs: _onceOutputs, ...entry }: Entry): Entry => withoutRestoreValues(entry);
+
+function withoutRestoreValues(entry: Entry): Entry {
   if (!entry.previous) return withoutRestoreState(entry);
   const { sealed: _sealed, earlier: _earlier, ...previous } = entry.previous;
   return { ...withoutRestoreState(entry), previous };
@@ -60,6 +62,6 @@ export function withoutKeptValues(entry: Entry): Entry {
 export function withinSize(entries: readonly Entry[], limit: number): readonly Entry[] {
   const fits = (some: readonly Entry[]): boolean => Buffer.byteLength(JSON.stringify(some)) <= limit;
   if (!entries.some(({ previous, copy }) => previous ?? copy) || fits(entries)) return entries;
-  const smaller = entries.map(withoutKeptValues);
+  const smaller = entries.map(withoutRestoreValues);
   return fits(smaller) ? smaller : entries.map(withoutRestoreState);
 }

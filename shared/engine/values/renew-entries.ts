@@ -1,0 +1,43 @@
+/** After a key rotation, an apply moves each line's ledger entries to the current keys, so that the previous keys can be retired. */
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { canDecrypt, decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
+import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { originalContext } from '../apply/original-value.ts';
+import type { ApplyContext } from '../inspect/context.ts';
+import { previousContext } from './encrypted-value.ts';
+import { onceOutputsContext } from './stored-once.ts';
+
+/** A fingerprint cannot be converted without its text, so the job notes each one that it computes. */
+export function notingFingerprints(ports: WorkerPorts): WorkerPorts {
+  const { fingerprint, sealing } = ports.keys;
+  return fingerprint.previous || sealing.previous ? { ...ports, keys: { sealing, fingerprint: { ...fingerprint, renewals: new Map() } } } : ports;
+}
+
+/** Call after the line's last write, with the ports of {@link notingFingerprints}. Changes what an entry is written with, never what it says. */
+export async function renewEntries({ ports, scope, tenure, run, line }: ApplyContext): Promise<void> {
+  const { renewals } = ports.keys.fingerprint;
+  const ledger = renewals && (await readLedgerLine(ports.table, scope, line.spec.id));
+  if (!renewals || !ledger) return;
+  const renew = (_name: string, value: Partial<Fingerprint> | null): unknown => (typeof value?.mac === 'string' ? (renewals.get(value.mac) ?? value) : value);
+  const entries = ledger.entries.map((entry) => reencrypt(ports, JSON.parse(JSON.stringify(entry), renew) as Entry));
+  if (JSON.stringify(entries) !== JSON.stringify(ledger.entries)) await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries });
+}
+
+function reencrypt({ keys: { sealing } }: WorkerPorts, entry: Entry): Entry {
+  const renewed = <Holder extends { readonly sealed?: string }>(holder: Holder, context: string): Holder => {
+    const { sealed } = holder;
+    if (sealed === undefined || encryptionKeyIdOf(sealed) === sealing.id || !canDecrypt(sealing, sealed)) return holder;
+    return { ...holder, sealed: encrypt(sealing, decrypt(sealing, sealed, context), context) };
+  };
+  const { original, previous, copy, onceOutputs } = entry;
+  const earlier = previous?.earlier && { earlier: renewed(previous.earlier, previousContext(entry)) };
+  return {
+    ...entry,
+    ...(original && { original: renewed(original, originalContext(entry)) }),
+    ...(previous && { previous: { ...renewed(previous, previousContext(entry)), ...earlier } }),
+    ...(copy && { copy: renewed(copy, previousContext(entry)) }),
+    ...(onceOutputs && { onceOutputs: renewed(onceOutputs, onceOutputsContext(entry)) }),
+  };
+}

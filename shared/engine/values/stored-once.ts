@@ -1,0 +1,89 @@
+/**
+ * A one-time output is stored encrypted in its resource's ledger entry, by the write that records the create. It stays for the life of the
+ * resource, because a line that needs it may be added, renamed or repaired at any time.
+ */
+import { type Entry, entryOf } from '../../model/ledger/entry.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
+import type { Applied, Outputs } from '../../model/op/resource.ts';
+import { hashOfValue } from '../../model/op/value.ts';
+import type { RunLine } from '../../model/run/run-line.ts';
+import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
+import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
+import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
+import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
+import { registerOutput } from './encrypted-outputs.ts';
+
+type Producer = Pick<InspectContext, 'ports' | 'run' | 'op' | 'line'>;
+
+/** `id` is the provider's, so that the outputs are never taken for those of a replacement. */
+export interface CreatedOutputs {
+  readonly id: string;
+  readonly outputs: Outputs;
+}
+
+export const onceOutputsContext = (identity: Identity): string => `once ${identityHash(identity)}`;
+
+const onceNames = ({ op, line }: Pick<Producer, 'op' | 'line'>): string[] =>
+  Object.entries(declaredOutputs(op, line.spec.params)).flatMap(([name, { once }]) => (once ? [name] : []));
+
+const onlyOnce = (job: Pick<Producer, 'op' | 'line'>, outputs: Outputs): Outputs =>
+  Object.fromEntries(Object.entries(outputs).filter(([name]) => onceNames(job).includes(name)));
+
+export const fingerprintOnceOutputs = (job: Omit<Producer, 'run'>, outputs: Outputs): Readonly<Record<string, Fingerprint>> =>
+  Object.fromEntries(Object.entries(onlyOnce(job, outputs)).map(([name, value]) => [name, fingerprint(job.ports.keys.fingerprint, hashOfValue(value))]));
+
+/** The entry fields for the one-time outputs that a create returned. Empty if it returned none. */
+export function onceOutputFields(job: Producer, identity: Identity, { id, outputs }: CreatedOutputs): Pick<Entry, 'onceFingerprints' | 'onceOutputs'> {
+  const once = onlyOnce(job, outputs);
+  if (Object.keys(once).length === 0) return {};
+  const sealed = encrypt(job.ports.keys.sealing, JSON.stringify({ id, outputs: once }), onceOutputsContext(identity));
+  return { onceFingerprints: fingerprintOnceOutputs(job, once), onceOutputs: { sealed, environment: job.run.environment } };
+}
+
+/** Adds the outputs that an intent has held while its create was polled. */
+export function withHeldOutputs(job: Producer, writes: readonly EvaluatedResource[], applied: Applied): Applied {
+  if (!applied.done) return applied;
+  const held = writes.map((resource) => outputsOf(job, { ...resource, live: applied.resources.find(({ key }) => key === resource.change.key) }));
+  return { ...applied, outputs: Object.assign({}, ...held, applied.outputs) };
+}
+
+export const holdsOnceOutputs = ({ ports }: Pick<Producer, 'ports'>, { onceOutputs }: Entry): boolean =>
+  onceOutputs !== undefined && canDecrypt(ports.keys.sealing, onceOutputs.sealed);
+
+/** The stored one-time outputs of the resources that stay, registered for masking. A merge preview runs unmerged code and gets none. */
+export async function storedOnceOutputs(job: Producer, resources: readonly EvaluatedResource[]): Promise<Outputs> {
+  if (job.run.options.afterMerge || onceNames(job).length === 0) return {};
+  const found: Outputs[] = [];
+  for (const resource of resources.filter(({ verdict }) => verdict.do !== 'replace')) {
+    const entry = resource.verdict.do === 'rely' ? await sharedEntry(job, resource) : resource.standing.entry;
+    found.push(outputsOf(job, { ...resource, standing: { ...resource.standing, entry } }) ?? {});
+  }
+  const outputs = onlyOnce(job, Object.assign({}, ...found));
+  for (const [name, value] of Object.entries(outputs)) registerOutput(job.ports, value, `output ${job.line.spec.id}.${name}`);
+  return outputs;
+}
+
+/** The owner's entry of a resource that this line only uses. Using it gives no access to a credential of another environment. */
+async function sharedEntry({ ports, run }: Producer, { standing: { claim }, identity }: EvaluatedResource): Promise<Entry | undefined> {
+  const entry = claim && (claim.handed ?? entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity));
+  return entry?.onceOutputs?.environment === run.environment ? entry : undefined;
+}
+
+function outputsOf(job: Producer, { standing: { entry }, live, identity }: EvaluatedResource): Outputs | undefined {
+  if (!entry?.onceOutputs || !live || !holdsOnceOutputs(job, entry)) return undefined;
+  const stored = JSON.parse(decrypt(job.ports.keys.sealing, entry.onceOutputs.sealed, onceOutputsContext(identity))) as CreatedOutputs;
+  return stored.id === live.id ? stored.outputs : undefined;
+}
+
+/**
+ * Whether this run created the resource but lost the response, and with it a one-time output that another line may need. Nobody has that
+ * value, so the resource is created again. A create that the line is polling was not lost.
+ */
+export function hasLostOnceOutputs(job: Producer, resource: EvaluatedResource): boolean {
+  const { verdict, standing } = resource;
+  const isOurCreate = verdict.do === 'own' || (verdict.do === 'update' && !verdict.adopts && !verdict.pointer);
+  if (!isOurCreate || standing.entry?.createdBy !== 'intent' || standing.entry.run !== job.run.id) return false;
+  if (job.line.spec.dependants.length === 0 || (job.line as Partial<RunLine>).pollingSince !== undefined) return false;
+  return onceNames(job).length > 0 && outputsOf(job, resource) === undefined;
+}
