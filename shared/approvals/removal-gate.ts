@@ -29,6 +29,7 @@ interface RefusedRemoval {
  * alive. Code host errors are thrown and retried.
  */
 export async function removalGate(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run, ledger: readonly LedgerLine[]): Promise<RemovalGate> {
+  if (run.options.retires) return { is: 'free' };
   const held = ledger.filter((line) => line.entries.length > 0);
   if (held.length === 0 && run.protects === undefined) return { is: 'free' };
   const known = await loadPolicyIfValid(ports, run);

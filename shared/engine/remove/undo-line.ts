@@ -6,6 +6,7 @@ import type { LineResult } from '../../model/run/run-line.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { type Claim, dropClaim, saveClaim } from '../../store/lease/claim.ts';
 import { holderLabels } from '../../store/lease/uses.ts';
+import { scopeAddress } from '../../table/keys.ts';
 import { type LedgerContext, replaceEntry, resolveIntents, toLookupTarget } from '../apply/intents.ts';
 import { underParentLock } from '../inspect/parent.ts';
 import type { Hold } from './release.ts';
@@ -112,10 +113,15 @@ function markWriting({ ports, run, guard, attempt }: UndoContext, { claim, entry
 async function removeResource(context: UndoContext, hold: Hold, undone: UndoResult): Promise<UndoResult | undefined> {
   const { ports, run, ledger } = context;
   const { entry, users } = hold;
-  // No approver has seen the previews that a rollback would break.
+  // No approver has seen the previews that a rollback, or the removal of a deleted repository, would break.
   if (users.length > 0 && isRollingBack(run)) {
     const hint = `To delete it anyway, run \`lockkeeper undo ${run.id.slice(0, 12)}\`.`;
     throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(users, run)}.`, hint });
+  }
+  const outsiders = run.options.retires ? users.filter(({ scope }) => scopeAddress(scope).repository !== run.repository.id) : [];
+  if (outsiders.length > 0) {
+    const hint = 'Remove it from those scopes first, or forget the repository’s resources instead of destroying them.';
+    throw new LockkeeperError({ code: 'RESOURCE_IN_USE', message: `it is used by ${holderLabels(outsiders, run)}.`, hint });
   }
   let { claim } = hold;
   // mutation-point: undo.keep-adopted

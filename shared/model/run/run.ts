@@ -65,6 +65,8 @@ export interface RunOptions {
   readonly moveTo?: { readonly plan: PlanSource; readonly line?: string };
   /** Local runs only: every plan of the policy, as found in the working tree. One without `object` has no file. */
   readonly plans?: readonly PlanSource[];
+  /** Started by `lockkeeper retire`: GitHub no longer has the repository, so an administrator's command replaces the approval. */
+  readonly retires?: true;
   /** Without this, a prune or recovery only shows a preview. */
   readonly confirmed?: true;
   /** Scans only: the trigger and the lines to scan. */
