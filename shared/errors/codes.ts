@@ -152,11 +152,11 @@ export const codes = {
   ),
   DRIFT_CHANGED: line(
     'the resource was changed or replaced outside Lockkeeper',
-    'Run `lockkeeper reconcile <line>` to revert the change, `lockkeeper accept <line>` to allow it until a date, or `lockkeeper absorb <line>` to copy it into the plan file.',
+    'Run `lockkeeper reconcile <line>` to revert the change, `lockkeeper accept <line> --until 7d --reason "why"` to allow it for now, or `lockkeeper absorb <line>` to copy it into the plan file.',
   ),
   DRIFT_FOUND: run(
     'drift was detected and `--fail-on-drift` is set',
-    'Review the drift. Run `lockkeeper plan --reconcile` to preview reverting it, `lockkeeper absorb <line>` to copy it into the plan file, or `lockkeeper accept <line> --until <date> --reason <why>` to allow it temporarily.',
+    'Review the drift. Run `lockkeeper plan --reconcile` to preview reverting it, `lockkeeper absorb <line>` to copy it into the plan file, or `lockkeeper accept <line> --until 7d --reason "why"` to allow it temporarily.',
   ),
   DRIFT_NOT_READ: run('the drift check cannot run with the given options', 'Run `lockkeeper drift --help` for the supported options.'),
   DRIFT_RECORD_INVALID: run('a drift record is invalid', 'Fix the record, or the tool that produced it.'),
@@ -187,7 +187,7 @@ export const codes = {
   DEPENDENCY_BLOCKED: line('a dependency of this line did not finish', 'Fix the dependency, then run again.'),
   OUTPUT_UNAVAILABLE: line(
     'a line needs a one-time output of another line, and that value is not stored',
-    'Run `lockkeeper recreate <line>` to replace that resource and get a new value, or keep the value in a secret store.',
+    'Keep the value in a secret store and reference it with `{ secret }`.',
   ),
   EXTERNAL_FAILED: line('the event the line waits for failed', 'Fix the deployment, then push again.'),
   REDEPLOY_FAILED: line(
@@ -197,10 +197,10 @@ export const codes = {
   WAIT_TIMEOUT: line('the wait for a provider, an event or another run timed out', 'Check the provider, then run again to continue.'),
   MANUAL_STEP_PENDING: refused('a line is waiting for a manual step', 'Follow the instructions, then run `lockkeeper confirm <line>` to resume the run.'),
   INTENT_UNRESOLVED: line('Lockkeeper could not check whether an interrupted create succeeded', 'Run again when the provider is available.'),
-  ROLLBACK_FAILED: line('a newly created resource could not be rolled back', 'The listed resources still exist. Run `lockkeeper destroy` to remove them.'),
+  ROLLBACK_FAILED: line('a newly created resource could not be rolled back', 'The listed resources still exist. Run `lockkeeper undo <run>` to remove them.'),
   DESTROY_FAILED: line(
     'a resource could not be deleted',
-    'The listed resources are still managed. Run `lockkeeper destroy` again when the provider is available.',
+    'The listed resources are still managed. When the provider is available, run `lockkeeper retry <run>`.',
   ),
   LINE_TOO_LARGE: line('the line’s state exceeds the size limit of a ledger item', 'Split this line.'),
   TOOL_FAILED: line(

@@ -171,6 +171,8 @@ export interface RunReport {
   readonly environment: string;
   readonly scope: string;
   readonly commit: string;
+  /** Only without a pull request. Absent in older reports. */
+  readonly branch?: string;
   readonly pullRequest?: number;
   readonly startedAt: string;
   readonly finishedAt: string;

@@ -150,7 +150,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
     environment: run.environment,
     scope: run.scope,
     commit: run.commit,
-    ...(run.pullRequest === undefined ? {} : { pullRequest: run.pullRequest }),
+    ...(run.pullRequest === undefined ? { branch: run.branch } : { pullRequest: run.pullRequest }),
     startedAt: run.startedAt,
     finishedAt: input.finishedAt,
     ...(problem && input.status !== 'complete' && input.status !== 'partial' ? { problem } : {}),
