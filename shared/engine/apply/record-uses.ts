@@ -29,6 +29,7 @@ export async function recordUses(job: ApplyContext, resources: readonly Evaluate
     const step = stepFor(job, resource);
     if (!step) continue;
     const { claim } = resource.standing;
+    // mutation-point: use.wait-for-writer
     if (step === join && claim && (await isBeingWritten(job.ports, claim)))
       return { busy: `${holderLabel(claim, job.run)} is changing ${resource.change.label}` };
     job.guard.beforeWrite(2 * job.ports.timing.storeTimeout);
@@ -45,6 +46,7 @@ function stepFor(job: ApplyContext, resource: EvaluatedResource): Step | undefin
   const { verdict, standing, identity, live } = resource;
   const { claim, owner } = standing;
   if (verdict.do === 'take') return join;
+  // mutation-point: use.read-again
   if (verdict.do === 'adopt' && owner.by === 'nobody') return claimUnowned;
   if (!claim) return undefined;
   const recorded = entryOf(job.ledger, identity);
@@ -61,7 +63,6 @@ async function join(job: ApplyContext, resource: EvaluatedResource): Promise<Led
   const ledger = await saveUse(job, resource);
   const [us, users] = [holderOf(job), claim.users ?? []];
   const taken = { ...us, users: [...users, claim], ...(standing.entry && { handed: standing.entry }) };
-  // mutation-point: use.join
   await saveClaim(job.ports, identity, claim, verdict.do === 'take' ? taken : { ...withoutMark(claim), users: [...users, us] });
   return ledger;
 }

@@ -34,6 +34,7 @@ export async function readHold({ ports, run, scope, ledger }: HoldContext, entry
   if (isCopy || !claim) return { claim, owns: false, entry, users: [] };
   // mutation-point: use.read-users
   const users = await readUsers(ports.table, run, entry, claim);
+  // mutation-point: use.choose-heir
   const heir = users.find(({ rank }) => rank >= ownRank(run, ledger));
   return { claim, owns: true, entry: ownedEntry(entry, claim), users, ...(heir && { heir }) };
 }

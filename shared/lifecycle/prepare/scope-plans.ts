@@ -12,8 +12,10 @@ import type { PlanSource, Run } from '../../model/run/run.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
 import { contextOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { resolveSecretSet } from '../../secrets/secret-set.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
+import { resolveAccount } from './accounts.ts';
 import { withBranchName } from './default-names.ts';
 import { endsTheRun, readPlanLines } from './load-plan.ts';
 
@@ -26,12 +28,14 @@ export interface ScopePlans {
   /** A plan that is not listed declares nothing. Each file is read at most once. */
   declared(plan: string): Promise<Declared>;
   address(plan: string): ScopeAddress;
+  /** Whether the line's provider block names the entry's account, perhaps in other words. Undefined if the provider does not say. */
+  isSameAccount(declaration: Declaration, entry: Entry): Promise<boolean | undefined>;
 }
 
 /** @param own the run's lines, if it has loaded them. */
 export function scopePlans(ports: Ports, run: Run, policy: Pick<Policy, 'plans'>, commit: string, own?: readonly ActiveLine[]): ScopePlans {
   const listed: readonly PlanSource[] = run.options.plans ?? policy.plans;
-  const cache = new Map<string, Promise<Declared>>();
+  const [files, accounts] = [new Map<string, Promise<Declared>>(), new Map<string, Promise<string | undefined>>()];
   async function read(name: string): Promise<Declared> {
     const plan = listed.find((one) => one.name === name);
     if (own && name === run.plan.name) return declarationsOf(ports, run, own);
@@ -46,8 +50,14 @@ export function scopePlans(ports: Ports, run: Run, policy: Pick<Policy, 'plans'>
   }
   return {
     listed,
-    declared: (name) => cache.get(name) ?? (cache.set(name, read(name)).get(name) as Promise<Declared>),
+    declared: (name) => cached(files, name, () => read(name)),
     address: (plan) => ({ ...runAddress(run), plan }),
+    async isSameAccount(declaration, entry) {
+      const block = canonicalJson(declaration.provider);
+      if (entry.stack || block === canonicalJson(entry.provider)) return true;
+      const account = await cached(accounts, `${entry.adapter}.${entry.op} ${block}`, () => accountOf(ports, run, declaration, entry));
+      return account === undefined ? undefined : account === canonicalJson(entry.account);
+    },
   };
 }
 
@@ -82,4 +92,17 @@ export async function plansInPolicy(ports: Pick<Ports, 'codeHost' | 'timing'>, r
   }
 }
 
-export const hasSameProvider = ({ provider }: Declaration, entry: Entry): boolean => canonicalJson(provider) === canonicalJson(entry.provider);
+/** Uses only the op's own credentials: the declaring plan has not been checked against policy. */
+async function accountOf(ports: Ports, run: Run, { line, provider }: Declaration, { adapter, op }: Entry): Promise<string | undefined> {
+  const variables = ports.registry.find(adapter, op)?.credentials.map(({ variable }) => variable);
+  if (!variables) return undefined;
+  const secrets = await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor);
+  const account = await resolveAccount(ports, run, { id: line, adapter, op, provider }, secrets);
+  return account && canonicalJson(account);
+}
+
+function cached<T>(cache: Map<string, Promise<T>>, key: string, read: () => Promise<T>): Promise<T> {
+  const found = cache.get(key) ?? read();
+  cache.set(key, found);
+  return found;
+}

@@ -1,11 +1,9 @@
 /** Keeps a removal from deleting what a plan declares but has not recorded yet, such as a moved line whose new plan failed or awaits approval. */
 
-import type { Declaration } from '../../engine/jobs/declaration.ts';
 import { declaresKey, matchesPattern, mayDeclare } from '../../engine/jobs/declaration.ts';
 import { readHold } from '../../engine/remove/release.ts';
 import type { Problem } from '../../errors/error.ts';
 import { together } from '../../errors/together.ts';
-import { canonicalJson } from '../../json/canonical-json.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { isOneTimeEntry } from '../../model/ledger/entry.ts';
 import { flagsForPlan, moveCommand } from '../../model/run/move-command.ts';
@@ -14,17 +12,14 @@ import { followsBranch, keepsResources } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { orphaned } from '../../reporting/report/orphans.ts';
-import { opOf } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
-import { resolveSecretSet } from '../../secrets/secret-set.ts';
 import { readHead } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
-import { resolveAccount } from './accounts.ts';
 import type { Declared, ScopePlans } from './scope-plans.ts';
-import { currentCommit, hasSameProvider, plansInPolicy, scopePlans } from './scope-plans.ts';
+import { currentCommit, plansInPolicy, scopePlans } from './scope-plans.ts';
 
 /**
  * Adds a refusal to each line that would delete such a resource. A closed pull request has no configuration left to ask. Break-glass cannot
@@ -49,7 +44,7 @@ export async function refuseStillDeclared(ports: Ports, run: Run, lines: readonl
       // Destroying what the run's own plan declares is deliberate. Only a protected line then yields, and only to an exact match.
       const isDeliberate = own !== 'unreadable' && own.some((one) => declaresKey(one, entry) || matchesPattern(one, entry));
       if (refusals.has(line.line) || (isDeliberate && !line.protected)) continue;
-      const refusal = await refusalFor(ports, run, others, { line, entry, isDeliberate });
+      const refusal = await refusalFor(plans, run, others, { line, entry, isDeliberate });
       if (refusal && (await wouldRemove(ports, run, line, entry))) refusals.set(line.line, refusal);
     }
   }
@@ -77,7 +72,7 @@ interface Candidate {
   readonly isDeliberate: boolean;
 }
 
-async function refusalFor(ports: Ports, run: Run, states: readonly PlanState[], { line, entry, isDeliberate }: Candidate): Promise<Problem | undefined> {
+async function refusalFor(plans: ScopePlans, run: Run, states: readonly PlanState[], { line, entry, isDeliberate }: Candidate): Promise<Problem | undefined> {
   for (const { plan, declared, ledger } of states) {
     const flags = flagsForPlan(run, plan.path);
     if (declared === 'unreadable') {
@@ -94,7 +89,7 @@ async function refusalFor(ports: Ports, run: Run, states: readonly PlanState[], 
       const recorded = ledger.find((one) => one.line === declaration.line)?.entries ?? [];
       const isExact = declaresKey(declaration, entry);
       if (!isExact && (isDeliberate || !mayDeclare(declaration, recorded, entry))) continue;
-      if (await isOtherAccount(ports, run, declaration, entry)) continue;
+      if ((await plans.isSameAccount(declaration, entry)) === false) continue;
       const move = moveCommand({ plan: run.plan.name, line: line.line }, { plan: plan.name, line: declaration.line }, run);
       const transfer = plan.name === run.plan.name || !isExact ? '' : `, or transfer the resource with \`${move}\``;
       const why = isExact ? `${where} declares it` : `${where} has not been applied yet, and may use it`;
@@ -105,15 +100,6 @@ async function refusalFor(ports: Ports, run: Run, states: readonly PlanState[], 
 }
 
 const inUse = ({ label }: Entry, why: string, hint: string): Problem => ({ code: 'RESOURCE_IN_USE', message: `${label} was kept: ${why}.`, hint });
-
-/** Two provider blocks can name one account. False if the provider does not say. */
-async function isOtherAccount(ports: Ports, run: Run, declaration: Declaration, entry: Entry): Promise<boolean> {
-  if (hasSameProvider(declaration, entry) || entry.stack) return false;
-  const variables = opOf(ports, entry).credentials.map(({ variable }) => variable);
-  const secrets = await resolveSecretSet(ports.secrets, run.environment, [], variables, ports.redactor);
-  const account = await resolveAccount(ports, run, { id: declaration.line, adapter: entry.adapter, op: entry.op, provider: declaration.provider }, secrets);
-  return account !== undefined && canonicalJson(account) !== canonicalJson(entry.account);
-}
 
 /** False if the resource stays anyway: it has another owner, passes to a user, or was adopted and never written. */
 async function wouldRemove(ports: Ports, run: Run, ledger: LedgerLine, entry: Entry): Promise<boolean> {

@@ -20,7 +20,6 @@ import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
 import { scopeKey } from '../../table/keys.ts';
 import type { ScopePlans } from '../prepare/scope-plans.ts';
-import { hasSameProvider } from '../prepare/scope-plans.ts';
 import type { OriginOf } from './last-plan-file.ts';
 import { originsInOwnLedger, originsInSharedLedger } from './last-plan-file.ts';
 
@@ -92,7 +91,7 @@ async function movesFrom(search: MoveSearch, plan: string, ledger: readonly Ledg
     const isWanted = isOwn ? !orphan : (await declaringLines(plans, rivals, line, entry)).length > 0;
     if (!isWanted && !followsFile(search, plan)) return undefined;
     const declared = await plans.declared(plan);
-    if (declared === 'unreadable' || declared.some((one) => declares(one, line, entry))) return undefined;
+    if (declared === 'unreadable' || (await findDeclaring(plans, declared, line, entry))) return undefined;
     const [only, ...more] = isWanted ? await declaringLines(plans, rivals, line, entry) : [];
     if (only && more.length === 0) return { to: only, entry: declaredEntry };
     if (!followsFile(search, plan)) return undefined;
@@ -111,16 +110,27 @@ async function movesFrom(search: MoveSearch, plan: string, ledger: readonly Ledg
   return moves;
 }
 
-/** A key that is only partly known counts for a line with the same id. */
-const declares = (declaration: Declaration, line: string, entry: Entry): boolean =>
-  (declaresKey(declaration, entry) || (declaration.line === line && matchesPattern(declaration, entry))) && hasSameProvider(declaration, entry);
+/** The first line that declares the entry, with whether its account is certain. A key that is only partly known counts for a line with the same id. */
+async function findDeclaring(
+  plans: ScopePlans,
+  declared: readonly Declaration[],
+  line: string,
+  entry: Entry,
+): Promise<{ readonly line: string; readonly isCertain: boolean } | undefined> {
+  for (const one of declared) {
+    if (!declaresKey(one, entry) && !(one.line === line && matchesPattern(one, entry))) continue;
+    const isSame = await plans.isSameAccount(one, entry);
+    if (isSame !== false) return { line: one.line, isCertain: isSame === true };
+  }
+  return undefined;
+}
 
 /** The first line of each of these plans that declares the entry. */
 async function declaringLines(plans: ScopePlans, names: readonly string[], line: string, entry: Entry): Promise<PlanLineRef[]> {
   const found = await inBatches(names, async (plan): Promise<PlanLineRef[]> => {
     const declared = await plans.declared(plan);
-    const declaring = declared === 'unreadable' ? undefined : declared.find((one) => declares(one, line, entry));
-    return declaring ? [{ plan, line: declaring.line }] : [];
+    const declaring = declared === 'unreadable' ? undefined : await findDeclaring(plans, declared, line, entry);
+    return declaring?.isCertain ? [{ plan, line: declaring.line }] : [];
   });
   return found.flat();
 }

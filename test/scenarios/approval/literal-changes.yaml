@@ -25,6 +25,7 @@ steps:
       questions: 1
       comment: [Changed since plan, APP_MODE, '"classic", now "modern"', "!canary"]
       check: { conclusion: action_required, says: ['"classic", now "modern"', "!canary"] }
+  - minutes: 1
   - command: apply --pr 1 --stack lockkeeper
     as: robin
     expect: { exit: 2, status: awaiting, says: ["!canary"] }

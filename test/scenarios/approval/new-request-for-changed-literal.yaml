@@ -8,6 +8,7 @@ steps:
     unheard: true
   - command: apply --env production
     expect: { exit: 2, code: ENV_NOT_APPROVED, says: ["!Otherwise"] }
+  - minutes: 1
   - main: true
     unheard: true
     plan:
