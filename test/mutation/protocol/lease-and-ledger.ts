@@ -71,6 +71,12 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
     breaks: 'I8',
     caughtBy: { case: 'late-claim-drop' },
   },
+  { name: 'an owner hands nothing over', edits: [setValue('use.choose-heir', 'undefined')], breaks: 'I13', caughtBy: { case: 'owner-closes-after-use' } },
+  { name: 'a removal ignores users', edits: [setValue('use.read-users', '[]')], breaks: 'I13', caughtBy: { case: 'use-before-mark' } },
+  { name: 'a delete does not mark the claim', edits: [skip('use.mark-before-delete')], breaks: 'I13', caughtBy: { case: 'use-before-delete' } },
+  { name: 'a take does not wait for a write', edits: [skip('use.wait-for-writer')], breaks: 'I13', caughtBy: { case: 'take-before-update' } },
+  { name: 'an adoption trusts its first read', edits: [skip('use.read-again')], breaks: 'I13', caughtBy: { case: 'delete-between-reads' } },
+  { name: 'a recreate ignores a new user', edits: [skip('use.joined-meanwhile')], breaks: 'I13', caughtBy: { case: 'use-before-recreate' } },
   { name: 'a copied entry is destroyed without its claim', edits: destroyCopies, breaks: 'I5', caughtBy: { case: 'transfer-crash-after-copy' } },
   {
     name: 'a claim is transferred before its entry is copied',

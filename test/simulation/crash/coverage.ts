@@ -4,7 +4,7 @@ import { setTo } from '../property/oracles/table-writes.ts';
 import { runsOf } from '../property/state.ts';
 import type { Simulator } from './simulator.ts';
 
-export type Invariant = 'I1' | 'I2' | 'I3' | 'I4' | 'I5' | 'I6' | 'I7' | 'I8' | 'I9' | 'I10' | 'I11' | 'I12';
+export type Invariant = 'I1' | 'I2' | 'I3' | 'I4' | 'I5' | 'I6' | 'I7' | 'I8' | 'I9' | 'I10' | 'I11' | 'I12' | 'I13';
 
 export type InvariantCoverage = Readonly<Record<Invariant, number>>;
 
@@ -21,6 +21,7 @@ export const coverageLabels: Readonly<Record<Invariant, string>> = {
   I10: 'redelivered messages and events',
   I11: 'runs',
   I12: 'questions',
+  I13: 'claim writes that name a user',
 };
 
 export const invariants = Object.keys(coverageLabels) as readonly Invariant[];
@@ -41,6 +42,7 @@ export function coverageOf(simulator: Simulator): InvariantCoverage {
     I9: writesInShared(simulator),
     I11: runs.length,
     I12: items.filter(({ sk }) => sk.startsWith('QUESTION#')).length,
+    I13: simulator.trace.filter(({ call: { method, about } }) => method === 'write' && about.includes('"sk":"CLAIM"') && about.includes('"users"')).length,
   };
 }
 

@@ -10,14 +10,14 @@ const every = 239;
 const judged: InvariantCoverage[] = [];
 
 describe.each(scenarios.map((story) => [story.name, story] as const))('%s', (_name, story) => {
-  test(`${story.about} I1 to I12 hold without faults`, async () => {
+  test(`${story.about} I1 to I13 hold without faults`, async () => {
     const { broken, trace, ...told } = await runScenario(story);
     judged.push(told.judged);
     expect(broken).toEqual([]);
     expect(trace.length).toBeGreaterThan(50);
   });
 
-  test('I1 to I12 hold with a fault at any port call', async () => {
+  test('I1 to I13 hold with a fault at any port call', async () => {
     const broken: string[] = [];
     for (const [at, id] of (await idsOf(story)).entries()) {
       if (at % every !== 0) continue;

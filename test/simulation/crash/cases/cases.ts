@@ -15,6 +15,7 @@ import { receiptCases } from './receipts.ts';
 import { roundCases } from './rounds.ts';
 import { stopCases } from './stops.ts';
 import { transferCases } from './transfers.ts';
+import { useCases } from './uses.ts';
 import { waitingCases } from './waiting.ts';
 
 export const cases: readonly Case[] = [
@@ -35,4 +36,5 @@ export const cases: readonly Case[] = [
   ...transferCases,
   ...intentCases,
   ...clockCases,
+  ...useCases,
 ];

@@ -7,6 +7,7 @@ import { parents } from './parents.ts';
 import { redeploy } from './redeploy.ts';
 import { again, destroy, firstApply, renewal, rollback, takeover, update } from './releases.ts';
 import { restore, undoRestore } from './restore.ts';
+import { handover, movedLine, takeFromPreview } from './shared-use.ts';
 import { stack, stackDestroy, stackUpdate, stackWhenChanged } from './stack.ts';
 import { upgrade } from './upgrade.ts';
 import { waiting } from './waiting.ts';
@@ -34,4 +35,7 @@ export const scenarios: readonly CrashScenario[] = [
   restore,
   undoRestore,
   stackWhenChanged,
+  handover,
+  takeFromPreview,
+  movedLine,
 ];
