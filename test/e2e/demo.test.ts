@@ -65,6 +65,7 @@ describe('the demo summary', () => {
         'moved',
         'drift',
         'stack',
+        'sharing',
       ].map((name) => [name, true]),
     });
     expect(untold.filter(({ name }) => name !== 'stack')).toEqual([]);

@@ -9,6 +9,7 @@ import { neighbour } from './steps/neighbour.ts';
 import { opening } from './steps/opening.ts';
 import { production } from './steps/production.ts';
 import { refusal } from './steps/refusal.ts';
+import { sharing } from './steps/sharing.ts';
 import { stack } from './steps/stack.ts';
 import { takeover } from './steps/takeover.ts';
 import { unchanged } from './steps/unchanged.ts';
@@ -27,6 +28,7 @@ export const chapters: readonly Chapter[] = [
   moved,
   drift,
   stack,
+  sharing,
 ];
 
 /** Returns the named chapters and their prerequisites in order, or all chapters if none is named. */
