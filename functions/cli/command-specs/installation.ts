@@ -43,6 +43,19 @@ export const installationCommands = {
     load: async () => (await import('../commands/setup.ts')).setupCommand,
   },
   secrets,
+  keys: {
+    group,
+    summary: 'Show or rotate the fingerprint and sealing keys',
+    details:
+      'Also works on local state. `rotate` adds new keys, `retire` deletes the previous ones once nothing needs them, and `reset` continues after a loss.',
+    arguments: [{ field: 'other', usage: '[action]', help: 'what to do (default: status)', choices: ['status', 'rotate', 'retire', 'reset'] }],
+    options: [
+      flag('--yes', 'with reset: give up the lost keys; without it, only preview'),
+      flag('--force', 'with retire: lose what still needs a previous key'),
+    ],
+    examples: ['', 'rotate --stack Lockkeeper', 'retire --stack Lockkeeper', 'reset'],
+    load: async () => (await import('../commands/keys.ts')).keysCommand,
+  },
   doctor: {
     group,
     summary: 'Check a deployed installation and suggest fixes',

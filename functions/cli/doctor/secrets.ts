@@ -44,7 +44,7 @@ export async function secretFindings(probes: Pick<Probes, 'secret'>, outputs: Re
         await probes.secret(id),
         isKey,
         'it is shorter than 32 characters',
-        'Restore its previous value. Stored fingerprints and encrypted values are unusable with any other key.',
+        'Restore its previous value. Stored fingerprints and encrypted values are unusable with any other key. See docs/guides/keys.md.',
       ),
     );
   }

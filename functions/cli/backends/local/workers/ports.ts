@@ -1,5 +1,3 @@
-import { join } from 'node:path';
-import { openVault } from '../../../../../infra/local/secrets/vault.ts';
 import { directFetch } from '../../../../../shared/adapters/http/node-request.ts';
 import { registry } from '../../../../../shared/adapters/registry.ts';
 import { LockkeeperError } from '../../../../../shared/errors/error.ts';
@@ -13,7 +11,8 @@ import { createOpBinder } from '../../../../runtime/settings.ts';
 import { inCi } from '../../../checkout/ci-variables.ts';
 import type { Context } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../store.ts';
-import { loadKeys, localChat, localSecretSource } from './secrets.ts';
+import { loadKeys, openSecretsFile } from './key-file.ts';
+import { localChat, localSecretSource } from './secrets.ts';
 import { localStateMachine } from './state-machine.ts';
 import { localToolRunner } from './tool-runner.ts';
 
@@ -32,8 +31,8 @@ export interface JobPorts {
 
 /** The composition root of local runs. It loads no AWS SDK. */
 export async function openJobPorts(store: LocalStore, { folder, gitFolder, sim }: PortOptions, context: Context): Promise<JobPorts> {
-  const vault = openVault(join(folder, 'secrets.json'));
-  const keys = loadKeys(vault);
+  const keys = await loadKeys(folder, store.table);
+  const vault = openSecretsFile(folder);
   const cloud = sim ? await startSimulation(folder) : undefined;
   const environment: Context['environment'] = { ...context.environment, SECRETS_SOURCE: undefined, ...cloud?.variables };
   const harmless = withoutCredentials(environment);

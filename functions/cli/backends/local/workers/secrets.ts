@@ -1,26 +1,14 @@
-import { randomBytes } from 'node:crypto';
 import type { Vault } from '../../../../../infra/local/secrets/vault.ts';
 import { environmentSource } from '../../../../../shared/platform/secrets/environment-source.ts';
 import { localStores } from '../../../../../shared/platform/secrets/local-stores.ts';
 import { routeByScheme } from '../../../../../shared/platform/secrets/secret-router.ts';
 import { slackSecretOf } from '../../../../../shared/platform/slack/secret.ts';
 import type { Ports, WorkerPorts } from '../../../../../shared/runtime/ports.ts';
-import { encryptionKey, fingerprintKey } from '../../../../../shared/secrets/keys.ts';
 import type { SecretSource } from '../../../../../shared/secrets/source.ts';
 import { lazyChat } from '../../../../runtime/lazy-chat.ts';
 import type { Context } from '../../../model/context.ts';
 
 const prefix = 'lockkeeper';
-
-/** Reads the state folder's keys, generating them on first use. */
-export function loadKeys(vault: Vault): WorkerPorts['keys'] {
-  const load = (name: string): string => {
-    const secret = vault.read('secret', `${prefix}/${name}`) ?? JSON.stringify({ id: '1', key: randomBytes(32).toString('hex') });
-    vault.write('secret', `${prefix}/${name}`, secret);
-    return secret;
-  };
-  return { fingerprint: fingerprintKey(load('fingerprint-key')), sealing: encryptionKey(load('sealing-key'), randomBytes) };
-}
 
 /** A Slack client, if `secrets.json` has the app's credentials. */
 export function localChat(vault: Vault, environment: Context['environment'], job: Pick<WorkerPorts, 'redactor' | 'timing'>): Pick<Ports, 'chat'> {

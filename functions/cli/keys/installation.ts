@@ -1,0 +1,42 @@
+import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { parseKeySecret } from '../../../shared/secrets/keys.ts';
+import { knownRepositories } from '../../../shared/store/repositories/known-repository.ts';
+import { withAwsErrors } from '../backends/remote/aws-problem.ts';
+import { installationFromOutputs } from '../backends/remote/installation.ts';
+import { awsClientSettings, outputsOf } from '../backends/remote/outputs.ts';
+import { prefixOf } from '../doctor/secrets.ts';
+import type { Context } from '../model/context.ts';
+import { createSecretStore } from '../secrets/secret-store.ts';
+import type { KeyStore } from './key-store.ts';
+
+/** Reads the table and changes the two secrets with the caller's own credentials. No function of the installation may write them. */
+export function withInstallationKeys<T>(stack: string, { environment, redactor }: Context, use: (store: KeyStore) => Promise<T>): Promise<T> {
+  const client = new SecretsManagerClient(awsClientSettings(environment));
+  return withAwsErrors(async () => {
+    const outputs = await outputsOf(stack, environment);
+    const prefix = prefixOf(String(outputs['WebhookSecretName']));
+    const secrets = createSecretStore(client, prefix, redactor);
+    const { table } = installationFromOutputs(stack, outputs, environment).store;
+    return use({
+      table,
+      repositories: async () => (await knownRepositories(table)).map(({ id }) => id),
+      async read(key) {
+        const secret = await secrets.read(`${key}-key`);
+        if (secret === undefined) throw deletedSecret(`${prefix}/${key}-key`);
+        const { key: current, previous } = parseKeySecret(secret);
+        for (const value of [current, ...previous]) redactor.register(value, `${key} key`);
+        return secret;
+      },
+      write: (key, secret) => secrets.update(`${key}-key`, secret),
+    });
+  }).finally(() => client.destroy());
+}
+
+/** The functions name the secret by its ARN, which a new secret of the same name would not have. */
+const deletedSecret = (name: string): LockkeeperError =>
+  new LockkeeperError({
+    code: 'STACK_INCOMPLETE',
+    message: `The secret ${name} does not exist or has no value.`,
+    hint: 'See "A deleted secret" in docs/guides/keys.md.',
+  });

@@ -1,0 +1,23 @@
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import { hasState } from '../backends/local/migration/migrate.ts';
+import { findStateFolder } from '../backends/local/state-folder.ts';
+import { createStorage } from '../backends/local/storage.ts';
+import { keyName, openSecretsFile, storedRepositories } from '../backends/local/workers/key-file.ts';
+import type { Context } from '../model/context.ts';
+import type { Target } from '../model/input.ts';
+import type { KeyStore } from './key-store.ts';
+
+/** Starts no workers, so it also works while the keys are lost. @throws LockkeeperError NOT_FOUND without a state folder. */
+export async function withLocalKeys<T>(target: Target, context: Context, use: (store: KeyStore) => Promise<T>): Promise<T> {
+  const folder = findStateFolder(context.cwd, target.stateDir, target.sim);
+  if (folder === undefined || !hasState(folder))
+    throw new LockkeeperError({ code: 'NOT_FOUND', message: 'There is no local state, and so there are no keys.', hint: 'The first run creates them.' });
+  return createStorage({ ...target, command: 'keys' }, context).read(({ table }) =>
+    use({
+      table,
+      repositories: async () => storedRepositories(folder),
+      read: async (key) => openSecretsFile(folder).read('secret', keyName(key)),
+      write: async (key, secret) => openSecretsFile(folder).write('secret', keyName(key), secret),
+    }),
+  );
+}
