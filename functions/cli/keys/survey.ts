@@ -6,6 +6,7 @@ import { isAccountedFor, type KeyUse, keyUses, ringIds } from '../../../shared/s
 import { encryptionKey, fingerprintKey, type KeySecret, parseKeySecret } from '../../../shared/secrets/keys.ts';
 import { type KeyIds, keysNeededBy, listScopes, readKeyRecord } from '../../../shared/store/keys/key-use.ts';
 import { readClaim } from '../../../shared/store/lease/claim.ts';
+import { readHead } from '../../../shared/store/ledger/head.ts';
 import { readLedger } from '../../../shared/store/ledger/ledger-line.ts';
 import { inBatches } from '../../../shared/table/in-batches.ts';
 import { runSecretsKey, type ScopeAddress, scopeKey } from '../../../shared/table/keys.ts';
@@ -35,10 +36,11 @@ interface KeyUser extends KeyIds {
 export async function surveyKeys(store: KeyStore): Promise<KeySurvey> {
   const { table } = store;
   const recorded = await readKeyRecord(table);
-  const lines = (await inBatches(await listScopes(table, await store.repositories()), (at) => linesOf(table, at))).flat();
+  const scopes = await listScopes(table, await store.repositories());
+  const lines = (await inBatches(scopes, (at) => linesOf(table, at))).flat();
   const keys: KeyState[] = [];
   for (const use of keyUses) keys.push(stateOf(use, await store.read(use), [...(recorded ? [recorded[use]] : []), ...lines.flatMap((line) => line[use])]));
-  const users = [...lines, ...(await unfinishedRuns(table))];
+  const users = [...lines, ...(await unfinishedRuns(table, scopes))];
   return { keys, behind: users.filter((user) => keys.some(({ use, previous }) => user[use].some((id) => previous.includes(id)))).map(({ name }) => name) };
 }
 
@@ -67,9 +69,10 @@ async function linesOf(table: Table, at: ScopeAddress): Promise<KeyUser[]> {
   return users;
 }
 
-async function unfinishedRuns(table: Table): Promise<KeyUser[]> {
-  const listed = await Promise.all(['open', 'awaiting', 'waiting'].map((partition) => table.list({ index: 'due', partition })));
-  const ids = listed.flat().flatMap(({ item, id }) => (item === 'run' ? [String(id)] : []));
+async function unfinishedRuns(table: Table, scopes: readonly ScopeAddress[]): Promise<KeyUser[]> {
+  const active = (await table.list({ index: 'due', partition: 'open' })).flatMap(({ item, id }) => (item === 'run' ? [String(id)] : []));
+  const paused = await inBatches(scopes, async (at) => (await readHead(table, scopeKey(at)))?.openRuns ?? []);
+  const ids = [...new Set([...active, ...paused.flat()])];
   const users = await inBatches(ids, async (id) => {
     const keys = (await table.get(runSecretsKey(id)))?.['keys'] as KeyIds | undefined;
     return keys ? [{ name: `run ${id.slice(0, 12)}`, fingerprint: keys.fingerprint.slice(0, 1), sealing: keys.sealing.slice(0, 1) }] : [];

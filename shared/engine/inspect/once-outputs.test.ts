@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { commitOf, createHarness, type Harness, planOf, planPath, scopeOf } from '../../../test/support/harness/harness.ts';
-import { approvedRun, deployedTo, plannedIn } from '../../../test/support/harness/rounds.ts';
+import { approvedRun, deployedTo, nextRun, plannedIn } from '../../../test/support/harness/rounds.ts';
 import { decryptableRunItems } from '../../../test/support/invariants/run-secrets.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import { retryRun } from '../../lifecycle/control/retry.ts';
@@ -94,6 +94,117 @@ describe('a once-only output', () => {
     expect((await harness.run(run.id)).outcome).toBe('complete');
     expect(value('y')).toMatch(/^told-once-of-id-1@https:/);
     expect(decryptableRunItems(harness.memory.items())).toEqual([]);
+  });
+});
+
+describe('a stored once-only output', () => {
+  const told = () => `told-once-of-${harness.provider.find('x')?.id}`;
+  const refuse = () => new LockkeeperError({ code: 'PROVIDER_INVALID', message: `the test refuses ${told()}` });
+  const everything = () => JSON.stringify([harness.memory.items(), harness.bucket.keys().flatMap((key) => harness.bucket.bodies(key)), harness.logged]);
+
+  it('reaches a consumer that a later push adds, also after its producer was renamed', async () => {
+    await release('one', [producer]);
+    expect((await release('two', [{ ...producer, id: 'q' }, { id: 'e', things: { v: { from: 'q.once' } } }])).outcome).toBe('complete');
+    expect(value('v')).toBe('told-once-of-id-1');
+    expect(everything()).not.toContain('told-once-of');
+  });
+
+  it('repairs a consumer that was deleted or edited', async () => {
+    await release('one');
+    harness.provider.remove('y');
+    harness.provider.edit('z', 'by hand');
+    expect((await commanded('two', [producer, dependent], { reconcile: true })).outcome).toBe('complete');
+    expect([value('y'), value('z')]).toEqual(['told-once-of-id-1', 'told-once-of-id-1 of 1']);
+  });
+
+  it('outlives the failed run that recreated it, and stays masked', async () => {
+    await release('one');
+    harness.provider.faults.fail((call) => call.method === 'PATCH', new LockkeeperError({ code: 'PROVIDER_INVALID', message: 'refused told-once-of-id-4' }));
+    expect((await commanded('two', [producer, dependent], { recreate: ['p'] })).outcome).toBe('failed');
+    harness.provider.faults.fail((call) => call.method === 'PATCH', refuse());
+    expect((await release('three')).outcome).toBe('failed');
+    expect((await release('four')).outcome).toBe('complete');
+    expect([told(), value('y')]).toEqual(['told-once-of-id-4', 'told-once-of-id-4']);
+    expect(everything()).not.toContain('told-once-of');
+  });
+
+  it('needs one approval when a later release adds a consumer', async () => {
+    await approvedRun(harness, 'one', [producer]);
+    expect(await approvedRun(harness, 'two', [producer, dependent])).toMatchObject({ outcome: 'complete', question: { q: 1 } });
+    expect(value('y')).toBe('told-once-of-id-1');
+  });
+
+  it('is not taken for the value of a replacement made outside Lockkeeper', async () => {
+    await release('one', [producer]);
+    harness.provider.remove('x');
+    harness.provider.edit('x', '1');
+    expect(await lineOf(await release('two'), 'd')).toMatchObject({ problem: { code: 'OUTPUT_UNAVAILABLE' } });
+  });
+
+  it('reaches a scope that uses the resource, but not one of another environment', async () => {
+    await release('one', [producer]);
+    await harness.release(8, 'two', [producer, { id: 'e', things: { v: { from: 'p.once' } } }]);
+    expect(value('v')).toBe('told-once-of-id-1');
+    const ofProduction = { id: 'p', things: { live: '1' } };
+    await approvedRun(harness, 'three', [ofProduction]);
+    const run = await harness.release(9, 'four', [ofProduction, { id: 'e', things: { w: { from: 'p.once' } } }]);
+    expect((await lineOf(run, 'e'))?.problem).toMatchObject({ code: 'OUTPUT_UNAVAILABLE', hint: expect.not.stringContaining('lockkeeper') });
+  });
+
+  it.each([
+    ['preview', 'after'],
+    ['preview', 'lost'],
+    ['production', 'after'],
+  ] as const)('is delivered in %s after a fault (%s) at any provider call', async (environment, fate) => {
+    for (let at = 0; ; at += 1) {
+      harness = createHarness();
+      const asked = environment === 'production' ? await nextRun(harness, 'one', [producer, dependent]) : undefined;
+      harness.fates.plan(at, fate, (name) => name === 'provider.send');
+      const run = asked ? await answer(harness, asked) : await release('one');
+      if (harness.fates.met() === undefined) return expect(at).toBeGreaterThan(3);
+      await harness.sweep();
+      if (fate === 'lost' && (await harness.run(run.id)).outcome === 'failed') await release('two');
+      else expect(await harness.run(run.id), `call ${at}`).toMatchObject({ outcome: 'complete', ...(asked && { question: { q: 1 } }) });
+      expect([value('y'), harness.provider.names().length], `call ${at}`).toEqual([told(), 3]);
+    }
+  });
+});
+
+describe('once-only outputs that an older version did not store', () => {
+  const other = { id: 'q', things: { w: '1' } };
+  const both = { id: 'd', things: { y: { from: 'p.once' }, z: { from: 'q.once' } } };
+  const advice = async (run: Run) => (await harness.report(run.id)).lines.find(({ problem }) => problem?.hint)?.problem?.hint;
+  const told = (name: string) => `told-once-of-${harness.provider.find(name)?.id}`;
+
+  it('stay in place when a variable is added beside them, or when only one is recreated', async () => {
+    await release('one', [producer, other, both]);
+    await dropStoredValues();
+    const before = [value('y'), value('z')];
+    const lines = [producer, other, { id: 'd', things: { ...both.things, level: 'debug' } }];
+    expect((await release('two', lines)).outcome).toBe('complete');
+    expect([value('y'), value('z'), value('level')]).toEqual([...before, 'debug']);
+    expect((await commanded('three', lines, { recreate: ['p'] })).outcome).toBe('complete');
+    expect([value('y'), value('z')]).toEqual([told('x'), before[1]]);
+  });
+
+  it('are all named in one command if they must be written again', async () => {
+    await release('one', [producer, other, both]);
+    await dropStoredValues();
+    for (const name of ['y', 'z']) harness.provider.remove(name);
+    expect(await advice(await release('two', [producer, other, both]))).toContain('`lockkeeper apply --recreate p --recreate q --pr 7`');
+    expect((await commanded('three', [producer, other, both], { recreate: ['p', 'q'] })).outcome).toBe('complete');
+    expect([value('y'), value('z')]).toEqual([told('x'), told('w')]);
+  });
+
+  it('are recreated together if they share a string, and never one alone', async () => {
+    const lines = [producer, other, { id: 'd', things: { y: '${lines.p.once}:${lines.q.once}' } }];
+    await release('one', lines);
+    await dropStoredValues();
+    const added = [...lines, { id: 'e', things: { v: { from: 'p.once' } } }];
+    expect(await advice(await release('two', added))).toContain('--recreate p --recreate q');
+    const writes = harness.provider.writes.length;
+    expect((await commanded('three', added, { recreate: ['p'] })).problem?.hint).toContain('--recreate p --recreate q');
+    expect(harness.provider.writes.length).toBe(writes);
   });
 });
 
