@@ -7,24 +7,28 @@ import { type Keys, type KeyUse, keysOf, keyUses } from '../../../shared/secrets
 import { keyRecordKey } from '../../../shared/store/keys/key-use.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
 import { answer } from '../../../test/support/harness/approvals.ts';
-import { createHarness, type Harness, repository } from '../../../test/support/harness/harness.ts';
+import { type Harness, repository } from '../../../test/support/harness/harness.ts';
 import { approvedRun, deployedTo, nextRun } from '../../../test/support/harness/rounds.ts';
-import { type KeyStore, newKey } from './key-store.ts';
+import { createStackHarness, type StackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
+import { formatKeySecret, type KeyStore, newKey } from './key-store.ts';
 import { isLost, resetKeys, retireKeys, rotateKeys } from './manage-keys.ts';
 import { surveyKeys } from './survey.ts';
 
 let harness: Harness;
+let stacks: StackHarness;
 let secrets: Record<KeyUse, string>;
+let first: Keys;
 let store: KeyStore;
 beforeEach(() => {
   secrets = { fingerprint: newKey(), sealing: newKey() };
-  const first = keysOf(secrets, randomBytes);
+  first = keysOf(secrets, randomBytes);
   // Every process starts with the first keys, like one that was warm during a rotation.
   const cached = (): Keys => {
     const keys: Keys = { ...first, reload: async () => void Object.assign(keys, keysOf(secrets, randomBytes)) };
     return keys;
   };
-  harness = createHarness('embedded', { overridePorts: () => ({ keys: cached() }) });
+  stacks = createStackHarness({ overridePorts: () => ({ keys: cached() }) });
+  harness = stacks.harness;
   store = {
     table: harness.memory.table,
     repositories: async () => [repository.id],
@@ -141,6 +145,36 @@ describe('after a rotation', () => {
     expect([value('mode'), value('copy')]).toEqual(['newer', value('token')]);
     await approvedRun(harness, 'four', [], { intent: 'destroy', start: 'destroy' });
     expect(harness.provider.names()).toEqual(['legacy=found here']);
+  });
+
+  it.each([{}, { when_changed: true }])('a stack (%j) can be destroyed with its inputs once the old keys are retired', async (more) => {
+    const plan = [stackLine('net', { size: 'small' }, more)];
+    await harness.release(7, 'one', plan);
+    await rotateKeys(store);
+    await harness.release(7, 'two', plan);
+    expect(await retireKeys(store, false)).toBe(true);
+    expect((await harness.close(7, 'two')).outcome).toBe('complete');
+    expect(stacks.runner.began.at(-1)?.work).toMatchObject({ destroys: true, variables: { size: 'small' } });
+  });
+
+  it('a saved plan of a stack is planned and approved again', async () => {
+    const asked = await nextRun(harness, 'one', [stackLine('net', { size: 'small' })]);
+    await rotateKeys(store);
+    const again = await answer(harness, asked);
+    expect(again).toMatchObject({ phase: 'awaiting', question: { q: 2 } });
+    expect((await answer(harness, again)).outcome).toBe('complete');
+  });
+
+  it('the result of a tool job that was running is still read', async () => {
+    await harness.release(7, 'one', [stackLine('net', { size: 'small' })]);
+    stacks.instead = () => {
+      for (const use of keyUses) secrets[use] = formatKeySecret({ key: newKey(), previous: [secrets[use]] });
+      // Later jobs start cold.
+      first = keysOf(secrets, randomBytes);
+      stacks.instead = () => undefined;
+      return undefined;
+    };
+    expect((await harness.release(7, 'two', [stackLine('net', { size: 'large' })])).outcome).toBe('complete');
   });
 
   it('that was interrupted between the two secrets, runs work and it can be repeated', async () => {

@@ -104,7 +104,14 @@ describe('a stored once-only output', () => {
 
   it('reaches a consumer that a later push adds, also after its producer was renamed', async () => {
     await release('one', [producer]);
-    expect((await release('two', [{ ...producer, id: 'q' }, { id: 'e', things: { v: { from: 'q.once' } } }])).outcome).toBe('complete');
+    expect(
+      (
+        await release('two', [
+          { ...producer, id: 'q' },
+          { id: 'e', things: { v: { from: 'q.once' } } },
+        ])
+      ).outcome,
+    ).toBe('complete');
     expect(value('v')).toBe('told-once-of-id-1');
     expect(everything()).not.toContain('told-once-of');
   });

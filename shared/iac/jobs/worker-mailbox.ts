@@ -74,11 +74,15 @@ export async function readResult(ports: MailboxPorts, mailbox: Mailbox): Promise
   if (!found) return undefined;
   const from = await readHello(ports, mailbox);
   if (from === undefined || from === 'closed') return undefined;
-  try {
-    const { sealed } = result.parse(JSON.parse(found.body));
-    const key = deriveMessageKey(mailbox, 'result', workerKey(ports.keys.sealing, mailbox.token), from.key, () => ports.keys.sealing.nonce());
-    return parseToolOutcome(decrypt(key, sealed, mailboxKey(mailbox, 'result'))) ?? 'unreadable';
-  } catch {
-    return 'unreadable';
+  // The keys may have been rotated while the job ran.
+  for (const sealing of [ports.keys.sealing, ...(ports.keys.sealing.previous ?? [])]) {
+    try {
+      const { sealed } = result.parse(JSON.parse(found.body));
+      const key = deriveMessageKey(mailbox, 'result', workerKey(sealing, mailbox.token), from.key, () => sealing.nonce());
+      return parseToolOutcome(decrypt(key, sealed, mailboxKey(mailbox, 'result'))) ?? 'unreadable';
+    } catch {
+      // Try the next key.
+    }
   }
+  return 'unreadable';
 }

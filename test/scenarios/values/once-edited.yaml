@@ -1,4 +1,4 @@
-name: A drifted one-time value cannot be reconciled, but recreating its producer yields a new one
+name: A drifted one-time value is reconciled from its stored copy, and recreating its producer yields a new one
 rules: [R1.81, R0.10]
 policy:
   version: 1
@@ -26,11 +26,10 @@ steps:
     expect: { status: complete }
   - edit: [{ vercel.set: { key: HOOKS, branch: feat, value: theirs } }]
   - command: plan
-    expect: { exit: 1, lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: "lockkeeper recreate key" } }, writes: 0 }
+    expect: { exit: 1, lines: { env: { status: blocked, code: DRIFT_CHANGED } }, writes: 0 }
   - comment: /lockkeeper reconcile env
-    expect: { status: failed, lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE } }, writes: 0 }
-  - command: apply --recreate key --reconcile
+    expect: { status: complete, lines: { key: unchanged, env: applied }, vercel: { HOOKS@preview/feat: "~tok_" }, drift: [{ kind: changed, line: env }] }
+  - command: apply --recreate key
     expect:
       exit: 0
       lines: { key: { status: applied, notes: { recreated: "*" } }, env: applied }
-      drift: [{ kind: changed, line: env }]

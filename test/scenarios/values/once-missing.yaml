@@ -1,4 +1,4 @@
-name: A create that needs an unavailable one-time value is refused before any write
+name: A deleted variable gets its one-time value again, without a new credential
 rules: [R1.81]
 policy:
   version: 1
@@ -26,6 +26,4 @@ steps:
     expect: { status: complete }
   - edit: [{ vercel.delete: { key: HOOKS, branch: feat } }]
   - push: true
-    expect: { status: failed, lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: "the variable does not exist" } }, writes: 0 }
-  - comment: /lockkeeper recreate key
-    expect: { status: complete, lines: { key: { notes: { recreated: "*" } }, env: applied }, drift: [{ kind: missing, line: env }] }
+    expect: { status: complete, lines: { key: unchanged, env: applied }, vercel: { HOOKS@preview/feat: "~tok_" }, drift: [{ kind: missing, line: env }] }
