@@ -23,6 +23,7 @@ import { limitDeployWait } from '../store/runs/deploy-wait.ts';
 import { completeLine, queueLines } from '../store/runs/phase.ts';
 import { claimLine, readRun, readRunLine, saveLine, savePlannedLine } from '../store/runs/run-store.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
+import { withParentHint } from './parent-hint.ts';
 import { readForLine } from './read-for-line.ts';
 import { withSimulatorHint } from './simulator-hint.ts';
 
@@ -177,7 +178,8 @@ async function finish(
   line: RunLine,
   outcome: { result: LineResult; sealed?: string },
 ): Promise<void> {
-  const explained = ports.simulated ? withSimulatorHint(line.spec, outcome.result) : outcome.result;
+  const advised = await withParentHint(ports, run, line.spec, outcome.result);
+  const explained = ports.simulated ? withSimulatorHint(line.spec, advised) : advised;
   const result = masked(ports, limitDeployWait(run, explained, ports.clock.now()));
   const change = { ...outcome, result };
   const saved = isPlanning(run) ? await savePlannedLine(ports, line, change) : await saveLine(ports, line, change);

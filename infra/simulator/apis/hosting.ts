@@ -67,4 +67,9 @@ function railwayGraphql(request: SimRequest, context: SimContext): SimResponse {
   return ok({ data: { [field]: true } });
 }
 
-export const railway: FakeApi = { host: /^backboard\.railway\.com$/, routes: { 'POST /graphql/v2': railwayGraphql } };
+export const railway: FakeApi = {
+  host: /^backboard\.railway\.com$/,
+  // Railway's schema declares no errors, so the text is not verified.
+  parentGone: ok({ data: null, errors: [{ message: 'Project not found' }] }),
+  routes: { 'POST /graphql/v2': railwayGraphql },
+};

@@ -104,6 +104,19 @@ async function runLifecycle({ sim, exchanges }: Recorder, name: string): Promise
   return { key: resource.key, exchanges: [...Map.groupBy(answered, requestLine).values()].map(fullest) };
 }
 
+/** Creates a resource, deletes everything on its host, and looks it up by id and by key. */
+export async function lookUpAfterParentDeleted({ sim }: Recorder, name: string): Promise<unknown[]> {
+  sim.control.reset();
+  const { op, call, apply } = await bindLine(sim, name, 1);
+  const { resource } = await apply('create');
+  const [, host] = sim.requests().at(-1)?.path.split('/') ?? [];
+  const state = sim.state();
+  sim.control.reset({ ...state, rest: { ...state.rest, deletedParents: [`/${host}`] } });
+  await op.destroy(resource, call);
+  const { id: _id, ...intent } = resource;
+  return [await op.lookup(resource, call), await op.lookup(intent, call)];
+}
+
 /** Of the responses to one request, the longest has the most to validate. */
 const fullest = (same: readonly Required<Exchange>[]): Required<Exchange> =>
   same.reduce((best, next) => (JSON.stringify(next.answer).length > JSON.stringify(best.answer).length ? next : best));

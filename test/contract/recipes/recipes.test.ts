@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';
-import { recordingFile, recordProvider, startRecorder } from './lifecycle.ts';
+import { lookUpAfterParentDeleted, recordingFile, recordProvider, startRecorder } from './lifecycle.ts';
 
 const recorder = await startRecorder();
 afterAll(() => recorder.sim.stop());
@@ -12,3 +12,12 @@ describe('a built-in recipe keeps its resource keys and the traffic that was che
     expect(text, 'Check the new traffic with test/contract/recipes/verify.ts').toBe(readFileSync(recordingFile(provider), 'utf8'));
   });
 });
+
+it.each([...builtinRecipes].flatMap(([provider, { ops }]) => Object.keys(ops).map((op) => `${provider}.${op}`)))(
+  '%s handles a deleted parent',
+  async (name) => {
+    const found = lookUpAfterParentDeleted(recorder, name);
+    if (name === 'github.repo_webhook') await expect(found).rejects.toThrow('cannot tell whether GitHub repository shop/storefront was deleted');
+    else expect(await found).toEqual([undefined, undefined]);
+  },
+);

@@ -1,0 +1,34 @@
+/** Advice for a line whose project, site or other parent may have been deleted. */
+import type { Problem } from '../errors/error.ts';
+import { type Entry, isIntent } from '../model/ledger/entry.ts';
+import { isRollingBack } from '../model/phase/phase.ts';
+import type { Run } from '../model/run/run.ts';
+import { isRemoval } from '../model/run/run-kind.ts';
+import type { LineResult, LineSpec } from '../model/run/run-line.ts';
+import { runScope } from '../model/run/run-scope.ts';
+import { scopeFlagsOf, shellQuote } from '../model/run/suggested-commands.ts';
+import type { Ports } from '../runtime/ports.ts';
+import { readLedgerLine } from '../store/ledger/ledger-line.ts';
+
+/** Responses that a deleted parent and a credential without access can both cause. */
+const mayBeGone = ({ details = {} }: Problem): boolean =>
+  [401, 403, 404].includes(Number(details['status'])) || (details['status'] === 400 && details['method'] === 'GET');
+
+const declaredHint =
+  'Check the provider block and the credential. If the project or other parent was deleted, point the line at a new one or remove the line. ' +
+  'Its old resources count as gone in a prune or destroy.';
+
+export async function withParentHint({ table }: Pick<Ports, 'table'>, run: Run, { id }: LineSpec, result: LineResult): Promise<LineResult> {
+  const { problem } = result;
+  const removing = isRemoval(run.kind) || isRollingBack(run);
+  if (!problem || !(removing ? mayBeGone(problem) : problem.code === 'PROVIDER_NOT_FOUND')) return result;
+  const entries = (await readLedgerLine(table, runScope(run), id))?.entries ?? [];
+  if (entries.length === 0) return result;
+  if (!removing) return entries.every(isIntent) ? result : { ...result, problem: { ...problem, hint: declaredHint } };
+  // `forget` takes the whole line, so it is no help while the line has resources that are meant to stay.
+  const isUnwanted = (entry: Entry): boolean => run.kind === 'destroy' || entry.orphan === true || entry.run === (run.options.undo ?? run.id);
+  if (!entries.every(isUnwanted)) return result;
+  const forget = `lockkeeper forget ${shellQuote(id)}${scopeFlagsOf(run)}`;
+  const hint = `If the credential is wrong or lacks access, fix it and try again. If the resource was deleted with its project or account, run \`${forget}\`.`;
+  return { ...result, problem: { ...problem, hint } };
+}
