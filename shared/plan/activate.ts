@@ -89,14 +89,17 @@ function activeLine(line: PlanLine, index: number, needs: readonly string[], pla
   const { recipe } = line;
   // Check the written parameters first, so that errors use the names and positions in the plan file.
   if (recipe) interpolateParams(line, index, { params: recipe.schema }, plan, context);
-  const params = op.defaults(interpolateParams({ ...line, params: recipe?.params ?? line.params }, index, op, plan, context), context);
+  const given = interpolateParams({ ...line, params: recipe?.params ?? line.params }, index, op, plan, context);
+  const params = op.defaults(given, context);
   const block = (plan.providers[line.adapter] ?? {}) as ProviderBlock;
   const provider = op.providerFor?.(block, params, variable) ?? block;
   const credentials = op.credentialsFor?.(provider).map((credential) => credential.variable) ?? [];
   const own = credentials.length === 0 ? {} : { credentials };
   const declared = op.stack && line.dependsOn.length > 0 ? { dependsOn: line.dependsOn } : {};
   const origin = recipe && { recipe: { name: recipe.name, locator: recipe.locator }, fieldParams: recipe.fieldParams };
-  const named = op.keyParams.includes('name') && 'name' in params && !('name' in (recipe?.params ?? line.params)) && { defaultName: true as const };
+  const isScoped = (name: string): boolean => name === 'name' || op.defaults(given, { ...context, scope: `${context.scope}0` })[name] !== params[name];
+  const defaultName = op.keyParams.find((name) => typeof params[name] === 'string' && !(name in given) && isScoped(name));
+  const named = defaultName !== undefined && { defaultName };
   return { id: line.id, adapter: line.adapter, op: line.op, params, provider, needs, secrets: secretsIn(params), ...own, ...declared, ...origin, ...named };
 }
 

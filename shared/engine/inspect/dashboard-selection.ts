@@ -27,6 +27,8 @@ export function restrictToSelection(job: InspectContext, resources: readonly Eva
 
 function verdictAs(verdict: Verdict, isSelected: boolean, evidence: Evidence): Verdict {
   if (verdict.do === 'nothing' || verdict.do === 'rely' || verdict.do === 'leave') return verdict;
+  // Selected lines may write its outputs, so the use is recorded even without the take.
+  if (verdict.do === 'take' && !isSelected) return { do: 'rely' };
   if (isSelected) return isRefusedForDrift(verdict) ? evaluateResource({ ...evidence, reconcile: true }) : verdict;
   return { do: 'leave', ...('drift' in verdict && verdict.drift ? { drift: verdict.drift } : {}) };
 }

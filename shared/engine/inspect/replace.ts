@@ -1,7 +1,10 @@
+import type { Problem } from '../../errors/error.ts';
 import { type Entry, isIntent } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
+import type { Holder } from '../../store/lease/claim.ts';
+import { holderLabel } from '../../store/lease/uses.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { hasLostOnceOutputs } from '../values/stored-once.ts';
 import type { ApplyContext, EvaluatedResource, InspectContext } from './context.ts';
@@ -38,7 +41,11 @@ export function withReplacements(
     if (mayReplace(job, resource, live)) {
       return { ...resource, change: { ...(changes.get(change.key) ?? change), kind: 'create', replaces: true }, verdict: { do: 'replace' } };
     }
-    return verdict.do === 'refuse' ? resource : { ...resource, verdict: { do: 'refuse', problem: notOurs(job, change) } };
+    if (verdict.do === 'refuse') return resource;
+    return {
+      ...resource,
+      verdict: { do: 'refuse', problem: standing.owner.by === 'other' ? ownedElsewhere(job, change, standing.owner) : notOurs(job, change) },
+    };
   });
 }
 
@@ -51,6 +58,12 @@ function mayReplace(job: InspectContext, { standing: { entry, owner } }: Evaluat
   if (isIntent(entry)) return pendingReplacement(job, entry)?.id === live.id;
   return entry.createdBy === 'lockkeeper' && entry.id === live.id;
 }
+
+const ownedElsewhere = ({ line, run }: InspectContext, change: ResourceChange, owner: Holder): Problem => ({
+  code: 'RESOURCE_IN_USE',
+  message: `Cannot recreate line ${line.spec.id}: ${change.label} belongs to ${holderLabel(owner, run)}.`,
+  hint: 'Recreate it there, or give this line a resource of its own.',
+});
 
 const notOurs = ({ line, op }: InspectContext, change: ResourceChange) => ({
   code: 'USAGE' as const,

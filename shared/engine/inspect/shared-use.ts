@@ -50,7 +50,7 @@ function defaultNameTaken({ run, line }: InspectContext, { change }: EvaluatedRe
   return {
     code: 'OWNED_BY_OTHER_SCOPE',
     message: `${change.label} belongs to another repository: ${ownerText({ scope, line: owner })}. Default names do not include the repository.`,
-    hint: `Give line ${line.spec.id} a \`name\`, such as ${name}. To share the resource on purpose, set \`name\` to its current name.`,
+    hint: `Give line ${line.spec.id} a \`${line.spec.defaultName}\`, such as ${name}. To share the resource on purpose, set it to the current one.`,
     details: { key: change.key, owner: { scope, line: owner } },
   };
 }

@@ -11,9 +11,9 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import type { PlanLocation } from './load-plan.ts';
 
-/** The line with the default name of its pull request's branch; undefined if that does not apply. */
+/** The line with the default name of its pull request's branch. Other defaults, such as a flag's context key, are read by the app and follow the scope. */
 export function withBranchName(ports: Pick<Ports, 'registry'>, run: PlanLocation, line: ActiveLine): ActiveLine | undefined {
-  if (!line.defaultName || run.pullRequest === undefined || run.branch === run.repository.defaultBranch) return undefined;
+  if (line.defaultName !== 'name' || run.pullRequest === undefined || run.branch === run.repository.defaultBranch) return undefined;
   const { name: _default, ...given } = line.params;
   return { ...line, params: opOf(ports, line).defaults(given, { ...contextOf(run), scope: branchScopeOf(run), pullRequest: undefined }) };
 }

@@ -116,6 +116,6 @@ export interface ActiveLine {
   readonly credentials?: readonly string[];
   readonly recipe?: RecipeRef;
   readonly fieldParams?: FieldParams;
-  /** The plan file gives no `name`, so the op's default applies. */
-  readonly defaultName?: true;
+  /** The parameter, usually `name`, that identifies the resource and was left to the op's default. */
+  readonly defaultName?: string;
 }

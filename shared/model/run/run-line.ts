@@ -24,8 +24,8 @@ export interface LineSpec {
   readonly params: Params;
   readonly recipe?: RecipeRef;
   readonly fieldParams?: FieldParams;
-  /** The plan file gives no `name`, so the op's default applies. */
-  readonly defaultName?: true;
+  /** The parameter, usually `name`, that identifies the resource and was left to the op's default. */
+  readonly defaultName?: string;
   readonly provider: ProviderBlock;
   /** The provider block resolved to ids. If absent, the worker resolves it. */
   readonly account?: Readonly<Record<string, string>>;

@@ -27,8 +27,9 @@ export function findOrphans(ports: Pick<Ports, 'registry'>, run: Run, ledger: re
   const entries = new Map<string, readonly Entry[]>();
   const drift: DriftItem[] = [];
   let unfinished: readonly Declaration[] | undefined;
-  const recordedBy = (id: string): readonly Entry[] => ledger.find(({ line }) => line === id)?.entries ?? [];
-  const isAwaited = (entry: Entry): boolean => unfinished?.some((one) => declaresKey(one, entry) || mayDeclare(one, recordedBy(one.line), entry)) === true;
+  const recorded = new Map(ledger.map((line) => [line.line, line.entries]));
+  const isAwaited = (entry: Entry): boolean =>
+    unfinished?.some((one) => declaresKey(one, entry) || mayDeclare(one, recorded.get(one.line) ?? [], entry)) === true;
   for (const line of ledger) {
     const undeclared = unwantedIn(line, byId.get(line.line));
     if (undeclared.size === 0) continue;

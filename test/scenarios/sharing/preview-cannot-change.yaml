@@ -29,6 +29,6 @@ steps:
     plan: *one
     expect: { status: complete, managed: 0 }
   - command: recreate vars
-    expect: { status: failed, writes: 0 }
+    expect: { status: failed, writes: 0, says: '!yourself' }
   - close: true
     expect: { status: complete, writes: 0, vercel: { MODE@preview: one } }
