@@ -1,9 +1,10 @@
 /** Request bodies of the IAM-authenticated routes that `--stack` calls. None has a field for the caller: API Gateway supplies that. */
 import { z } from 'zod';
 import { commandRecord } from './command-record.ts';
+import { retireCommand } from './retire-command.ts';
 
 /** Each is `POST /cli/<route>`, and a separate IAM resource. */
-export const cliRoutes = ['run', 'decide'] as const;
+export const cliRoutes = ['run', 'decide', 'retire'] as const;
 export type CliRoute = (typeof cliRoutes)[number];
 
 /** Chosen by the CLI and kept across retries, so that a duplicate is recognised. */
@@ -41,6 +42,9 @@ export const runRequest = commandRecord
   // A plan needs no mapped caller, so it must not carry an override.
   .refine(({ intent, said }) => said === undefined || intent === 'apply', { path: ['said'], error: 'requires the apply intent' });
 export type RunRequest = z.infer<typeof runRequest>;
+
+export const retireRequest = z.strictObject({ requestId, repository: retireCommand.shape.repository.shape.id, action: retireCommand.shape.action });
+export type RetireRequest = z.infer<typeof retireRequest>;
 
 const approvalRequest = { run: z.string().regex(/^[\w-]{1,128}$/), q: z.int().min(1), digest: z.string().regex(/^[0-9a-f]{64}$/) };
 

@@ -45,15 +45,15 @@ export function parseDecisionComment(body: string): DecisionComment | undefined 
   return verdict === undefined ? undefined : { verdict: verdict as DecisionComment['verdict'], digest };
 }
 
-/** `/lockkeeper withdraw|cancel|undo`. */
+/** `/lockkeeper withdraw|cancel|undo|retry`. */
 export interface RunComment {
-  readonly verb: 'withdraw' | 'cancel' | 'undo';
+  readonly verb: 'withdraw' | 'cancel' | 'undo' | 'retry';
   /** A run id prefix or, for `withdraw`, a plan digest prefix. */
   readonly of: string;
   readonly restore?: true;
 }
 
-const runPattern = /^[ \t]*\/lockkeeper[ \t]+(withdraw|cancel|undo)[ \t]+(\S{1,128})[ \t]*(?:\r?\n|$)/;
+const runPattern = /^[ \t]*\/lockkeeper[ \t]+(withdraw|cancel|undo|retry(?=[ \t]+[0-9a-f]+\b))[ \t]+(\S{1,128})[ \t]*(?:\r?\n|$)/;
 const restorePattern = /^[ \t]*\/lockkeeper[ \t]+undo[ \t]+(?:--restore[ \t]+(\S{1,128})|(\S{1,128})[ \t]+--restore)[ \t]*(?:\r?\n|$)/;
 
 export function parseRunComment(body: string): RunComment | undefined {
@@ -61,4 +61,33 @@ export function parseRunComment(body: string): RunComment | undefined {
   if (run !== undefined) return { verb: 'undo', of: run, restore: true };
   const [, verb, of] = runPattern.exec(body) ?? [];
   return verb === undefined || of === undefined ? undefined : { verb: verb as RunComment['verb'], of };
+}
+
+/** `/lockkeeper forget|move`. With neither `line` nor `all`, the arguments were invalid. */
+export interface HandoverComment {
+  readonly verb: 'forget' | 'move';
+  readonly line?: string;
+  readonly all?: true;
+  readonly to?: string;
+  readonly as?: string;
+  readonly plan?: string;
+  readonly env?: string;
+}
+
+const handoverPattern = /^[ \t]*\/lockkeeper[ \t]+(forget|move)(?:[ \t]+([^\r\n]*))?(?:\r?\n|$)/;
+
+export function parseHandoverComment(body: string): HandoverComment | undefined {
+  const [, found, rest = ''] = handoverPattern.exec(body) ?? [];
+  if (found === undefined) return undefined;
+  const verb = found as HandoverComment['verb'];
+  const flags = verb === 'move' ? ['--plan', '--env', '--to', '--as'] : ['--plan', '--env'];
+  const words = [...rest.matchAll(/'([^']*)'|--\w+(?==)|=?(\S+)/g)].map(([whole, quoted, bare]) => quoted ?? bare ?? whole);
+  const given: Record<string, string | true> = {};
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    const [field, value] = word === '--all' ? ['all', true as const] : flags.includes(word) ? [word.slice(2), words.shift() ?? ''] : ['line', word];
+    if (field in given || (value !== true && !/^[^-].{0,511}$/.test(value))) return { verb };
+    given[field] = value;
+  }
+  const isComplete = 'line' in given !== 'all' in given && (verb === 'forget' || 'to' in given) && !('as' in given && 'all' in given);
+  return isComplete ? { verb, ...given } : { verb };
 }

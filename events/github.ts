@@ -52,7 +52,7 @@ export const mergeGroupPayload = z.object({ action: z.literal('checks_requested'
 /** A comment on an issue or a pull request: the latter has `pull_request`. */
 export const issueCommentPayload = z.object({
   action: z.literal('created'),
-  issue: z.object({ number: id, state: name, pull_request: z.optional(z.unknown()) }),
+  issue: z.object({ number: id, state: name, pull_request: z.nullish(z.object({ merged_at: z.optional(z.unknown()) })) }),
   comment: z.object({ id, body: z.string() }),
   ...commonFields,
 });

@@ -81,16 +81,19 @@ const prune = z.strictObject({ line: names.optional(), all: z.literal(true).opti
 const decision = z.strictObject({ verdict: z.enum(['approve', 'reject']), digest: names });
 
 /** `of` is a run id prefix or, for `withdraw`, a plan digest prefix. */
-const commentCommand = z.strictObject({ verb: z.enum(['withdraw', 'cancel', 'undo']), of: names, restore: z.literal(true).optional() });
+const commentCommand = z.strictObject({ verb: z.enum(['withdraw', 'cancel', 'undo', 'retry']), of: names, restore: z.literal(true).optional() });
+
+/** With neither `line` nor `all`, the arguments were invalid. */
+const handover = prune.extend({ verb: z.enum(['forget', 'move']), to: names.optional(), as: names.optional(), plan: names.optional(), env: names.optional() });
 
 /**
  * A `/lockkeeper` comment on a pull request: a line command (`said`), a prune, a decision (`answered`), a withdraw, cancel or undo (`wished`),
- * or otherwise a retry. The controller verifies the text and the author's permission with GitHub. `id` is the comment id, which older versions
- * omitted in formats 2 and 3.
+ * a forget or move (`handover`), or otherwise a retry. The controller verifies the text and the author's permission with GitHub. `id` is the
+ * comment id, which older versions omitted in formats 2 and 3.
  */
 const commentEvent = z.strictObject({
   ...common,
-  format: z.literal([2, 3, 4, 5]),
+  format: z.literal([2, 3, 4, 5, 9]),
   event: z.literal('issue_comment'),
   action: z.literal('created'),
   comment: z.strictObject({
@@ -100,6 +103,7 @@ const commentEvent = z.strictObject({
     prune: prune.optional(),
     answered: decision.optional(),
     wished: commentCommand.optional(),
+    handover: handover.optional(),
   }),
 });
 
@@ -126,7 +130,7 @@ const mergeGroupEvent = z.strictObject({
  * controller needs. The controller confirms the current state with GitHub before acting.
  * Each event uses the oldest format that can express it. Older code rejects a newer format, so the message is retried until newer code handles
  * it. Formats: 1 pull request, deployment; 2 push, re-run, retry comment; 3 line command, prune; 4 decision; 5 withdraw, cancel, undo; 6 base
- * branch change; 7 dashboard issue; 8 merge group.
+ * branch change; 7 dashboard issue; 8 merge group; 9 forget, move, retry of a named run.
  */
 export const inboundEvent = z.discriminatedUnion('event', [
   pullRequestEvent,

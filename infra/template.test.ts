@@ -96,7 +96,7 @@ describe('the template', () => {
   it('has routes for GitHub and Slack, and IAM routes for the CLI, throttled, and logged without headers [SEC-60]', () => {
     expect(
       ofType(template, 'AWS::ApiGatewayV2::Route').map(([, { Properties }]) => `${Properties?.['RouteKey']} ${Properties?.['AuthorizationType']}`),
-    ).toEqual(['POST /webhooks/github NONE', 'POST /slack/interactions NONE', 'POST /cli/run AWS_IAM', 'POST /cli/decide AWS_IAM']);
+    ).toEqual(['POST /webhooks/github NONE', 'POST /slack/interactions NONE', 'POST /cli/run AWS_IAM', 'POST /cli/decide AWS_IAM', 'POST /cli/retire AWS_IAM']);
     expect(ofType(template, 'AWS::Lambda::Url')).toEqual([]);
     const stages = ofType(template, 'AWS::ApiGatewayV2::Stage').map(([, { Properties }]) => Properties);
     expect(stages).toMatchObject([{ DefaultRouteSettings: { ThrottlingBurstLimit: 100, ThrottlingRateLimit: 50 } }]);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RunRequest } from '../../events/cli-request.ts';
+import type { RetireRequest, RunRequest } from '../../events/cli-request.ts';
 import { controlFormat } from '../../events/control-format.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { absent } from '../../shared/ports/condition.ts';
@@ -11,23 +11,35 @@ import type { CliApiPorts } from './ports.ts';
 /** Stored as format 2, so that a reader of format 1 does not mistake them for an apply. */
 const newerIntents: ReadonlySet<RunRequest['intent']> = new Set(['prune', 'recover', 'cancel', 'undo', 'freeze', 'unfreeze', 'drift']);
 
+export function recordCommand(ports: CliApiPorts, { requestId, owner, name, ...request }: RunRequest, principal: string): Promise<{ command: string }> {
+  const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
+  const format = request.intent === 'forget' || request.intent === 'move' ? 3 : request.said || newerIntents.has(request.intent) ? 2 : 1;
+  return record(ports, requestId, { format, repository, ...request }, principal);
+}
+
+export const recordRetirement = (ports: CliApiPorts, { requestId, repository, action }: RetireRequest, principal: string): Promise<{ command: string }> =>
+  record(ports, requestId, { format: 4, repository: { id: repository.toLowerCase() }, intent: 'retire', action }, principal);
+
 /**
  * Records a command under the verified caller and queues it; the controller authorises it (P6). After a crash between the two steps,
  * the CLI's retry or the sweep queues it.
  *
  * @throws LockkeeperError USAGE if the request id belongs to a different command or caller.
  */
-export async function recordCommand(ports: CliApiPorts, { requestId, owner, name, ...request }: RunRequest, principal: string): Promise<{ command: string }> {
+async function record<Fields extends { readonly repository: { readonly id: string } }>(
+  ports: CliApiPorts,
+  requestId: string,
+  fields: Fields,
+  principal: string,
+): Promise<{ command: string }> {
   const id = commandIdOf(requestId);
   const now = ports.clock.now();
   const receivedAt = new Date(now).toISOString();
-  const repository = { id: `${owner}/${name}`.toLowerCase(), owner, name };
-  const format = request.intent === 'forget' || request.intent === 'move' ? 3 : request.said || newerIntents.has(request.intent) ? 2 : 1;
-  const command = { format, kind: 'command', id, repository, ...request, person: { principal } };
+  const command = { kind: 'command', id, ...fields, person: { principal } };
   const put = { ...command, receivedAt, status: 'recorded', since: receivedAt, ttl: Math.floor(now / 1000) + runLifetime };
   const written = await write(ports, commandKey(id), { put }, absent);
   if (!written.won && !isDeepStrictEqual(written.found, { ...written.found, ...command }))
     throw new LockkeeperError({ code: 'USAGE', message: `Request id ${requestId} was already used for another command.`, hint: 'Run the command again.' });
-  await ports.queues.control({ format: controlFormat.wake, run: id, group: repository.id });
+  await ports.queues.control({ format: controlFormat.wake, run: id, group: fields.repository.id });
   return { command: id };
 }

@@ -1,9 +1,9 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 import type { z } from 'zod';
-import { decideRequest, runRequest } from '../../events/cli-request.ts';
+import { decideRequest, retireRequest, runRequest } from '../../events/cli-request.ts';
 import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
 import { isTransientProblem } from '../../shared/intake/requests/transient.ts';
-import { recordCommand } from './command.ts';
+import { recordCommand, recordRetirement } from './command.ts';
 import { handleDecision } from './decision.ts';
 import type { CliApiPorts } from './ports.ts';
 
@@ -44,6 +44,7 @@ export async function handleRequest(ports: CliApiPorts, event: CliApiEvent): Pro
 function route(ports: CliApiPorts, event: CliApiEvent, caller: string): Promise<object> {
   if (event.routeKey === 'POST /cli/run') return recordCommand(ports, parseBody(runRequest, event), caller);
   if (event.routeKey === 'POST /cli/decide') return handleDecision(ports, parseBody(decideRequest, event), caller);
+  if (event.routeKey === 'POST /cli/retire') return recordRetirement(ports, parseBody(retireRequest, event), caller);
   throw invalid('the route is unknown');
 }
 

@@ -36,6 +36,7 @@ function selectBackend(command: string, target: Target, context: Context): Backe
     plansInScope: async (selector) => (await load()).plansInScope(selector),
     write: async (purpose, use) => (await load()).write(purpose, use),
     run: async (request) => (await load()).run(request),
+    retire: async (repository, action, use) => (await load()).retire(repository, action, use),
     scan: async (request) => (await load()).scan(request),
   };
 }

@@ -9,7 +9,7 @@ import type { Context } from './model/context.ts';
 import { Interrupted, interruptedExit, interruptedProblem } from './model/interrupted.ts';
 import { type Console, createConsole } from './output/console.ts';
 import { failureEnvelope } from './output/envelope.ts';
-import { withFlags } from './output/next-command.ts';
+import { problemWithFlags } from './output/next-command.ts';
 import { printResult } from './output/print-result.ts';
 import { errorText } from './output/problem-text.ts';
 import { onInterrupt } from './signals.ts';
@@ -49,15 +49,14 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-const withHintFlags = (problem: Problem, argv: readonly string[]): Problem => ({ ...problem, hint: addFlags(problem.hint ?? codes[problem.code].hint, argv) });
-
-/** Adds the user's flags to the commands suggested in a text, if the arguments are valid. */
-function addFlags(text: string, argv: readonly string[]): string {
+/** Adds the user's flags to the commands that a problem suggests, if the arguments are valid. */
+function withHintFlags(problem: Problem, argv: readonly string[]): Problem {
+  const plain = { ...problem, hint: problem.hint ?? codes[problem.code].hint };
   try {
     const parsed = parseCommandLine(argv, packageVersion());
-    return 'invocation' in parsed ? withFlags(text, parsed.invocation) : text;
+    return 'invocation' in parsed ? problemWithFlags(problem, parsed.invocation) : plain;
   } catch {
-    return text;
+    return plain;
   }
 }
 

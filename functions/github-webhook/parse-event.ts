@@ -1,7 +1,14 @@
 import { createHash } from 'node:crypto';
 import type * as z from 'zod/mini';
 import { parseButtonId } from '../../events/check-button.ts';
-import { isRetryComment, parseDecisionComment, parseLineCommand, parsePruneComment, parseRunComment } from '../../events/comment-commands.ts';
+import {
+  isRetryComment,
+  parseDecisionComment,
+  parseHandoverComment,
+  parseLineCommand,
+  parsePruneComment,
+  parseRunComment,
+} from '../../events/comment-commands.ts';
 import {
   type CommonPayload,
   checkRunPayload,
@@ -112,14 +119,16 @@ function fromComment({ action, issue, comment, ...common }: z.infer<typeof issue
   const where = { event: 'issue_comment', action, ...repositoryAndSender(common) } as const;
   const open = issue.state === 'open';
   const at = { pullRequest: issue.number, id: comment.id };
-  if (isRetryComment(comment.body)) return !open ? 'nothing' : { format: 2, ...where, comment: at };
+  if (isRetryComment(comment.body)) return open || issue.pull_request?.merged_at ? { format: 2, ...where, comment: at } : 'nothing';
   const prune = parsePruneComment(comment.body);
   if (prune) return !open ? 'nothing' : { format: 3, ...where, comment: { ...at, prune } };
   // Closed pull requests accept decisions, because a merge commit is approved on its merged pull request.
   const answered = parseDecisionComment(comment.body);
   if (answered) return { format: 4, ...where, comment: { ...at, answered } };
   const wished = parseRunComment(comment.body);
-  if (wished) return { format: 5, ...where, comment: { ...at, wished } };
+  if (wished) return { format: wished.verb === 'retry' ? 9 : 5, ...where, comment: { ...at, wished } };
+  const handover = parseHandoverComment(comment.body);
+  if (handover) return { format: 9, ...where, comment: { ...at, handover } };
   const said = parseLineCommand(comment.body);
   // Cleanup after closing may wait for a manual step, so `confirm` also works on a closed pull request.
   return said && (open || said.verb === 'confirm') ? { format: 3, ...where, comment: { ...at, said } } : 'nothing';

@@ -76,7 +76,7 @@ export function policyPage(): string {
     'An invalid policy, a file misnamed `lockkeeper.yml` or an unreadable default branch is an error. The defaults do not apply then.',
     `## Example\n\n${fullExample}`,
     `## Top-level keys\n\n${keyTable(policyParts.file)}`,
-    `## Plans\n\n${keyTable(policyParts.plan)}\n\n\`plans\` replaces the default \`main\` plan. Names and paths must be unique. State is stored by name, so destroy a plan's resources before renaming or removing it.`,
+    `## Plans\n\n${keyTable(policyParts.plan)}\n\n\`plans\` replaces the default \`main\` plan. Names and paths must be unique. A renamed plan keeps its resources. Those of a removed plan stay until you \`destroy\`, \`forget\` or \`move\` them with \`--plan <name>\`.`,
     `## Events\n\n${keyTable(policyParts.events)}\n\nA plan's \`events\` override the top-level ones per event; \`[]\` disables an event. Environments other than \`preview\` and \`production\` need a block under \`environments\`, even an empty one. Pull requests cannot run \`production\`, which would expose its secrets to unreviewed code. Pushes to non-default branches start nothing.`,
     `## Environments\n\n${keyTable(policyParts.environment)}`,
     `### Approvers\n\n${keyTable(policyParts.approver)}\n\nA CLI approval is attributed by matching \`aws\` with the ARN from \`aws sts get-caller-identity\`:\n\n${principals}\n\nEach principal must map to one person throughout the file.`,

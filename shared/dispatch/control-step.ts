@@ -21,6 +21,7 @@ import { claimStep, freeStep, readRun } from '../store/runs/run-store.ts';
 import { isClickId, isCommandId, runKey } from '../table/keys.ts';
 import { phaseSteps } from '../workflows/run-lifecycle.ts';
 import { failStep } from './fail-step.ts';
+import { portsForRun } from './retired-repository.ts';
 import { handleToolEnded } from './tool-ended.ts';
 
 /**
@@ -41,8 +42,9 @@ export async function controlStep(ports: Ports, message: ControlMessage): Promis
     if (!item) return ports.log.warn('control message refers to an unknown run', { run: message.run });
     if (item['kind'] === 'intake') return await processInboundEvent(ports, item);
     if (item['item'] !== 'run') return;
+    const run = parseRun(item);
     // mutation-point: step.advance
-    return await advance(ports, parseRun(item), parseTask(message));
+    return await advance(await portsForRun(ports, run), run, parseTask(message));
   } catch (error) {
     if (error instanceof RetryLater) throw error;
     if (error instanceof LedgerConflict) throw new RetryLater(error.message, 1);

@@ -5,7 +5,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import type { CommandResult } from '../model/result.ts';
 import { maskedJson } from '../output/console.ts';
 import { buildEnvelope } from '../output/envelope.ts';
-import { envelopeWithFlags, withFlags } from '../output/next-command.ts';
+import { envelopeWithFlags, reportWithFlags, withFlags } from '../output/next-command.ts';
 import { collectFindings } from './findings.ts';
 import type { Step } from './inputs.ts';
 import { renderFindingsSummary, renderRunSummary } from './summary.ts';
@@ -38,13 +38,13 @@ export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepR
   // Masked before rendering, because escaping or shortening a secret would hide it from the redactor.
   const { findings, report, title } = redactor.maskJson({
     findings: collectFindings(result, step?.root ?? '.'),
-    report: result.report,
+    report: result.report && step ? reportWithFlags(result.report, step.invocation) : result.report,
     title: titleOf(outcome),
   });
   const exit = report?.status === 'awaiting' && step?.inputs['if-approval-required'] === 'continue' ? 0 : result.exit;
   const envelope = buildEnvelope(skipped ? 'validate' : command, result);
   const annotate = (level: Annotation['level'], { code, message, hint = codes[code].hint, at }: Problem): Annotation => {
-    const next = step ? redactor.mask(withFlags(hint, step.invocation)) : hint;
+    const next = step ? redactor.mask(withFlags(hint, step.invocation, report)) : hint;
     return { level, title: code, message: `${plain(message)}\n${plain(next)}`, at };
   };
   return {

@@ -16,7 +16,7 @@ export const renderRunSummary = (report: ShownReport): string => renderComment(r
 export function renderFindingsSummary(title: string, { errors, warnings }: Findings, stack: string | undefined): string {
   const section = (problems: readonly Problem[], noun: string, rank: number): Block => ({
     head: `\n**${count(problems.length, noun)}**\n\n`,
-    items: problems.map((problem) => `- ${problemText(problem, false, stack)}`),
+    items: problems.map((problem) => `- ${problemText(problem, { stack })}`),
     tail: '',
     left: (omitted) => count(omitted, noun),
     rank,

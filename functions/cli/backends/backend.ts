@@ -1,3 +1,4 @@
+import type { RetireRequest } from '../../../events/cli-request.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import type { FreezeChange } from '../../../shared/approvals/set-freeze.ts';
 import type { submitDecision } from '../../../shared/approvals/submit-decision.ts';
@@ -33,6 +34,13 @@ export interface Backend {
   run(request: StartRequest): Promise<RunOutcome>;
   /** Starts a drift scan and waits until it finishes. */
   scan(request: ScanRequest): Promise<ScanOutcome>;
+  /** Acts on every scope of a repository that GitHub no longer has, and waits for the runs. Needs no checkout. */
+  retire<T>(repository: string, action: RetireRequest['action'], use: (store: Store, retirement: Retirement) => Promise<T>): Promise<T>;
+}
+
+export interface Retirement {
+  readonly repository: Omit<Repository, 'defaultBranch'>;
+  readonly runs: readonly Run[];
 }
 
 export interface PlanChoice {

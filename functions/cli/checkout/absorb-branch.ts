@@ -16,6 +16,8 @@ export interface PlanFileChange {
   readonly path: string;
   readonly body: Buffer;
   readonly absorbed: readonly AbsorbedValue[];
+  /** The parent commit. Defaults to HEAD. */
+  readonly base?: string;
 }
 
 export interface PushedBranch {
@@ -37,7 +39,7 @@ function branchOf(line: string): string {
 }
 
 /**
- * Commits the plan file on top of HEAD and pushes it to the line's branch, without touching the working tree or index. Uses the user's git
+ * Commits the plan file on top of its base and pushes it to the line's branch, without touching the working tree or index. Uses the user's git
  * identity and credentials, so that the self-approval rule applies to the commit. Overwrites only a branch whose tip is an unedited absorb
  * commit.
  * @throws LockkeeperError GIT_FAILED, CODE_HOST, CTX_NULL, USAGE
@@ -90,11 +92,11 @@ async function createCommit({ root }: Remote, path: string, change: PlanFileChan
     const file = join(folder, 'plan');
     writeFileSync(file, change.body);
     const inIndex = gitWith({ GIT_INDEX_FILE: join(folder, 'index') });
-    await stdoutOf(inIndex(root, 'read-tree', 'HEAD'));
+    await stdoutOf(inIndex(root, 'read-tree', change.base ?? 'HEAD'));
     const blob = await stdoutOf(git(root, 'hash-object', '-w', '--no-filters', file));
     await stdoutOf(inIndex(root, 'update-index', '--add', '--cacheinfo', `100644,${blob},${path}`));
     const tree = await stdoutOf(inIndex(root, 'write-tree'));
-    const parent = await stdoutOf(git(root, 'rev-parse', '--verify', 'HEAD^{commit}'));
+    const parent = await stdoutOf(git(root, 'rev-parse', '--verify', `${change.base ?? 'HEAD'}^{commit}`));
     const text = `${titleOf(change)}\n\n${bodyOf(change)}`;
     return await stdoutOf(git(root, 'commit-tree', tree, '-p', parent, '-m', `${text}\n\n${trailer}: ${checksum(tree, parent, text)}`));
   } finally {

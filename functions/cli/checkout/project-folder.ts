@@ -28,9 +28,11 @@ export function resolveProjectFolder<I extends Pick<Invocation, 'plan' | 'to' | 
   const cwd =
     nearestWith(...planSpellings(defaults.plan)) ?? (invocation.command === 'init' ? undefined : nearestWith(defaults.stateDir)) ?? top ?? startFolder;
   const spelled = (path: string): string => planSpellings(path).find((one) => existsSync(resolve(cwd, one))) ?? path;
-  if (cwd === startFolder) return { cwd, invocation: { ...invocation, plan: spelled(invocation.plan) } };
+  // Suggested commands name a plan file from the repository root.
+  const baseOf = (path: string): string => (top && !existsSync(resolve(startFolder, path)) && existsSync(resolve(top, path)) ? top : startFolder);
+  if (cwd === startFolder && baseOf(invocation.plan) === startFolder) return { cwd, invocation: { ...invocation, plan: spelled(invocation.plan) } };
   const isName = (word: string): boolean => !/[./\\]/.test(word) && !statSync(resolve(startFolder, word), { throwIfNoEntry: false })?.isFile();
-  const rebased = (path: string): string => (path === defaults.plan || isName(path) ? path : relative(cwd, resolve(startFolder, path)));
+  const rebased = (path: string): string => (path === defaults.plan || isName(path) ? path : relative(cwd, resolve(baseOf(path), path)));
   const [plan, to] = [rebased(invocation.plan), invocation.to === undefined ? {} : { to: rebased(invocation.to) }];
   const stateDir = invocation.stateDir === defaults.stateDir ? invocation.stateDir : resolve(startFolder, invocation.stateDir);
   return { cwd, invocation: { ...invocation, plan: spelled(plan), ...to, stateDir, ...resolveFiles(invocation, startFolder) } };

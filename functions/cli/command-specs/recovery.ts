@@ -68,6 +68,16 @@ export const recoveryCommands = {
     examples: ['db --to data.plan.yaml', '--all --plan shop --to store --env production'],
     load: async () => (await import('../commands/run.ts')).runCommand('move'),
   },
+  retire: {
+    group,
+    summary: 'Destroy or forget the resources of a deleted repository',
+    details: 'Covers every scope in an installation, without approval. Only lists them without --yes. Needs the Retire IAM policy.',
+    arguments: [{ field: 'repository', usage: '<repository>', help: 'its last owner/name, or its numeric id' }],
+    options: [flag('--forget', 'leave the resources at the provider'), flag('--yes', 'act instead of listing')],
+    examples: ['acme/shop --stack Lockkeeper', 'acme/shop --yes --stack Lockkeeper'],
+    access: 'read',
+    load: async () => (await import('../commands/retire.ts')).retireCommand,
+  },
   recover: {
     group,
     summary: 'Rebuild a damaged ledger from the latest valid receipt',

@@ -11,6 +11,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { assertLineExists } from '../../../shared/store/overrides/line-command.ts';
 import { pushAbsorbBranch } from '../checkout/absorb-branch.ts';
+import { fetchPlanFile, namedCommit } from '../checkout/named-commit.ts';
 import { readPlanBytes } from '../checkout/plan-file.ts';
 import { mergedRecipes } from '../checkout/recipe-files.ts';
 import type { Input, Invocation } from '../model/input.ts';
@@ -26,13 +27,16 @@ import { runCommand } from './run.ts';
  */
 export async function absorbCommand(input: Input<'line'>, context: CommandContext): Promise<CommandResult> {
   const { line, plan } = input;
-  const planned = await runCommand('plan')(input, context);
-  const { body, absorbed, left } = absorbInto(readPlanBytes(context.cwd, plan), plan, line, planned, mergedRecipes(context.cwd));
+  // The work on another branch that is checked out must stay out of the pull request.
+  const base = input.stack === undefined ? undefined : await namedCommit(input, context);
+  const planned = await runCommand('plan')({ ...input, ...(base && { sha: base }) }, context);
+  const before = base === undefined ? readPlanBytes(context.cwd, plan) : await fetchPlanFile(context.cwd, plan, base);
+  const { body, absorbed, left } = absorbInto(before, plan, line, planned, mergedRecipes(context.cwd));
   if (input.stack === undefined) {
     writeFileSync(resolve(context.cwd, plan), body);
     return absorbResult(input, { absorbed, left }, `Updated ${plan}. Review and commit the change, then apply it.`);
   }
-  const pushed = await pushAbsorbBranch({ line, path: plan, body, absorbed }, context);
+  const pushed = await pushAbsorbBranch({ line, path: plan, body, absorbed, ...(base && { base }) }, context);
   return absorbResult(
     input,
     { absorbed, left },

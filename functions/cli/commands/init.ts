@@ -22,6 +22,7 @@ import { type Starter, starterPlan } from '../init/starter.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult, Screen } from '../model/result.ts';
+import { withFlags } from '../output/next-command.ts';
 import { findingsText } from '../output/problem-text.ts';
 import type { CommandHandler } from './command.ts';
 import { runCommand } from './run.ts';
@@ -134,7 +135,8 @@ async function adopt(input: InitInput, cwd: string, runPlan: RunPlan): Promise<C
   return adoptionResult(input, taken, warnings, added);
 }
 
-function adoptionResult({ plan, dryRun }: InitInput, taken: readonly Adoption[], warnings: readonly Problem[], text: string): CommandResult {
+function adoptionResult(input: InitInput, taken: readonly Adoption[], warnings: readonly Problem[], text: string): CommandResult {
+  const { plan, dryRun } = input;
   const added = taken.map(({ line: { id, adapter, op }, keys }) => ({ id, adapter, op, keys }));
   const resources = count(taken.flatMap(({ keys }) => keys).length, 'resource');
   return {
@@ -148,7 +150,7 @@ function adoptionResult({ plan, dryRun }: InitInput, taken: readonly Adoption[],
       );
       const rest = dryRun
         ? `Would add to ${plan}:\n\n${text.replaceAll('\r', '')}\n`
-        : `${count(added.length, 'line')} with ${resources} added to ${plan}. Review them with \`lockkeeper plan\`, then adopt them with \`lockkeeper apply\`.\n`;
+        : `${count(added.length, 'line')} with ${resources} added to ${plan}. ${withFlags('Review them with `lockkeeper plan`, then adopt them with `lockkeeper apply`.', input)}\n`;
       return `${noted}${lines.join('')}${rest}`;
     },
   };

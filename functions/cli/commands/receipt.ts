@@ -31,7 +31,7 @@ export async function receiptOfRun({ store, repository, run, flags }: View): Pro
   return {
     exit: 0,
     document: { environment, scope, receipt: report },
-    text: (screen) => renderTerminal(reportWithFlags(report, flags), { ...screen, asTyped: (text) => withFlags(text, flags) }),
+    text: (screen) => renderTerminal(reportWithFlags(report, flags), { ...screen, asTyped: (text) => withFlags(text, flags, report) }),
   };
 }
 
@@ -50,7 +50,7 @@ export async function latestReceipt(store: Store, { environment, scope, key, pat
     ...(problem ? { problem } : {}),
     document: { environment, scope, receipt: latest, chain: { links, holds: chain.broken === undefined } },
     text: (screen) =>
-      `${renderTerminal(reportWithFlags(latest, flags), screen)}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} Verified the chain of ${count(links, 'receipt')}.`}\n`,
+      `${renderTerminal(reportWithFlags(latest, flags), { ...screen, asTyped: (text) => withFlags(text, flags, latest) })}${problem ? screen.paint('bad', `! ${problem.message}`) : `${screen.paint('same', '=')} Verified the chain of ${count(links, 'receipt')}.`}\n`,
   };
 }
 

@@ -42,7 +42,7 @@ interface ManagedResource {
   readonly key: string;
   readonly id: string | null;
   readonly label: string;
-  readonly origin: 'created' | 'adopted' | 'being created';
+  readonly origin: 'created' | 'adopted' | 'being created' | 'used';
   readonly orphan: boolean;
   readonly cleanAt: string | null;
 }
@@ -58,7 +58,8 @@ export async function show(store: Store, located: LocatedScope, flags: HintFlags
     readFreeze(store, located.repository.id, located.environment),
   ]);
   if (head === undefined && ledger.length === 0) assertEnvironmentDeclared({ environments: declared ?? [located.environment] }, located.environment);
-  const managed = ledger.flatMap((line) => line.entries.map((entry) => managedOf(line, entry)));
+  const resources = ledger.flatMap((line) => line.entries.map((entry) => managedOf(line, entry)));
+  const [managed, used] = [resources.filter(({ origin }) => origin !== 'used'), resources.filter(({ origin }) => origin === 'used')];
   const lock = lease && isLive(lease, store.clock.now()) ? lockOf(lease) : null;
   const waiting = await Promise.all((head?.openRuns ?? []).map((id) => readRun(store.table, id)));
   const waits = await waitingRows(
@@ -75,12 +76,22 @@ export async function show(store: Store, located: LocatedScope, flags: HintFlags
   const { environment } = located;
   return {
     exit: 0,
-    document: { environment, scope: located.scope, managed, lock, openRuns: all, questions, frozen: frozen ?? null, destroyed: head?.tombstone?.at ?? null },
+    document: {
+      environment,
+      scope: located.scope,
+      managed,
+      ...(used.length > 0 && { used }),
+      lock,
+      openRuns: all,
+      questions,
+      frozen: frozen ?? null,
+      destroyed: head?.tombstone?.at ?? null,
+    },
     text: (screen) =>
       wrapLines(
         [
           `${count(managed.length, 'resource')} managed in ${plain(environment)}, scope ${plain(located.scope)}`,
-          ...(managed.length > 0 ? ['', ...managedTexts(managed, screen)] : []),
+          ...(resources.length > 0 ? ['', ...managedTexts(resources, screen)] : []),
           '',
           ...approvalSections(questions, screen, flags),
           ...freezeRows(frozen ? [frozen] : [], screen),
@@ -104,7 +115,7 @@ const lockOf = ({ holder, grantedAt, expiresAt }: Lease) => ({
 });
 
 function managedOf({ line }: LedgerLine, entry: Entry): ManagedResource {
-  const origin = isIntent(entry) ? 'being created' : entry.createdBy === 'adopted' ? 'adopted' : 'created';
+  const origin = isIntent(entry) ? 'being created' : entry.use ? 'used' : entry.createdBy === 'adopted' ? 'adopted' : 'created';
   const { adapter, op, key, label, id = null, cleanAt = null } = entry;
   return { line, resource: `${adapter}.${op}`, key, id, label, origin, orphan: entry.orphan === true, cleanAt };
 }
@@ -116,7 +127,7 @@ function managedTexts(managed: readonly ManagedResource[], { paint }: Screen): s
   return [...lines].flatMap(([line, entries]) => [
     `${paint('done', '=')} ${plain(line).padEnd(width)}  ${plain(entries[0]?.resource ?? '')}`,
     ...entries.map(({ label, id, origin, orphan }) => {
-      const marks = [...(origin === 'created' ? [] : [origin]), ...(orphan ? ['orphaned'] : [])].join(', ');
+      const marks = [...(origin === 'created' ? [] : [origin === 'used' ? 'owned by another scope' : origin]), ...(orphan ? ['orphaned'] : [])].join(', ');
       return `    ${plain(label)}${id === null ? '' : `  ${paint('same', plain(id))}`}${marks === '' ? '' : `  ${paint('open', marks)}`}`;
     }),
   ]);

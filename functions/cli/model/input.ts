@@ -31,6 +31,9 @@ export interface Invocation extends SetupFlags {
   readonly restore?: boolean;
   readonly all?: boolean;
   readonly yes?: boolean;
+  /** For `retire`: `owner/name` or a numeric id, and whether to leave its resources at the provider. */
+  readonly repository?: string;
+  readonly forget?: boolean;
   /** The plan file's path, relative to the context's `cwd`. Commands that need no plan file also accept a plan's name. */
   readonly plan: string;
   /** `plan` was chosen, although it may equal the default. */

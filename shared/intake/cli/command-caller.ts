@@ -21,7 +21,7 @@ export async function resolveCommandRepository(
     throw new LockkeeperError({
       code: 'NOT_FOUND',
       message: `Repository ${fullName} was not found on GitHub.`,
-      hint: 'Check the remote with `git remote -v`.',
+      hint: 'Check the remote with `git remote -v`. If the repository was deleted, an administrator can remove its resources: see `lockkeeper retire --help`.',
     });
   if (!ports.serves(repository)) {
     const hint = 'Add it to the parameter `Repositories` and deploy again.';

@@ -1,5 +1,6 @@
 import { type CommandRecord, commandRecord } from '../../../events/command-record.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
+import { type RetireCommand, retireCommand } from '../../../events/retire-command.ts';
 import { authorizeActor, authorizeRemoval } from '../../approvals/authorize.ts';
 import { setFreeze } from '../../approvals/set-freeze.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
@@ -25,6 +26,7 @@ import { optionsForLineCommand, recordLineCommand } from '../requests/record-lin
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { buildCommandRun } from './command-run.ts';
 import { startCommandScan } from './command-scan.ts';
+import { retireRepository, stillReachable } from './retire.ts';
 
 /**
  * Processes a CLI command and stores the run id or error for the CLI to read (P6). Safe to repeat after a crash, because the run id is derived
@@ -34,24 +36,22 @@ export async function commandStep(ports: Ports, id: string): Promise<void> {
   const item = await ports.table.get(commandKey(id));
   if (!item) return ports.log.warn('the message refers to an unknown record', { run: id });
   const { pk: _pk, sk: _sk, ...attributes } = item;
-  const command = commandRecord.parse(attributes);
+  const command = attributes['intent'] === 'retire' ? retireCommand.parse(attributes) : commandRecord.parse(attributes);
   if (command.status !== 'recorded') return;
   const result = await tryCommand(ports, command);
   await storeCommandResult(ports, command.id, 'done', result);
 }
 
+type CommandResult = { readonly run?: string } | Pick<RetireCommand, 'retired'> | { readonly problem: Problem };
+
 /** The first result written wins. */
-export async function storeCommandResult(
-  ports: Pick<Ports, 'table' | 'ids'>,
-  id: string,
-  status: 'done' | 'died',
-  result: { readonly run?: string } | { readonly problem: Problem },
-): Promise<void> {
+export async function storeCommandResult(ports: Pick<Ports, 'table' | 'ids'>, id: string, status: 'done' | 'died', result: CommandResult): Promise<void> {
   await write(ports, commandKey(id), { set: { status, ...result }, remove: ['since'] }, equal('status', 'recorded'));
 }
 
-async function tryCommand(ports: Ports, command: CommandRecord): Promise<{ run?: string } | { problem: Problem }> {
+async function tryCommand(ports: Ports, command: CommandRecord | RetireCommand): Promise<CommandResult> {
   try {
+    if (command.intent === 'retire') return { retired: await retireRepository(ports, command) };
     const run = await start(ports, command);
     return run === undefined ? {} : { run };
   } catch (error) {
@@ -89,6 +89,7 @@ async function start(ports: Ports, recorded: CommandRecord): Promise<string | un
     await authorizeRunRemoval(ports, policy, undoSpec, by);
     return undoRun(ports, target, { start: command.id, restore: command.restore, triggeredBy: command.person.name });
   }
+  if (target.options.retires) throw new LockkeeperError(stillReachable(repository));
   if (isRemoval(target.intent)) await authorizeRunRemoval(ports, policy, target, by);
   return retryRun(ports, target, command.id, command.person.name);
 }

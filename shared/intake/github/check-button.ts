@@ -3,6 +3,7 @@ import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
 import type { Decision } from '../../model/approval/decision.ts';
 import { hasEnded } from '../../model/phase/phase.ts';
+import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import { linesBlockedByDrift } from '../../render/github/check-actions.ts';
@@ -38,7 +39,7 @@ export async function handleCheckButton(ports: Ports, event: CheckButtonEvent, r
     ports,
     current,
     refusedCommandText(
-      { author: event.sender.login, asked: commandText, problem: maskProblem(ports, problem), stack: ports.stackName },
+      { author: event.sender.login, asked: commandText, problem: maskProblem(ports, problem), stack: ports.stackName, about: contextOfRun(current) },
       run.pullRequest !== undefined,
     ),
     id,

@@ -3,6 +3,7 @@ import { parseLineCommand } from '../../../events/comment-commands.ts';
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
 import type { LineCommandRequest } from '../../../events/line-command.ts';
 import { type Problem, problemOf } from '../../errors/error.ts';
+import { contextOfRun } from '../../model/run/complete-commands.ts';
 import type { Run } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import type { Repository } from '../../ports/code-host.ts';
@@ -46,6 +47,7 @@ export async function handleLineComment(
     event.sender.login,
     maskProblem(ports, refusal?.problem ?? none),
     started > 0 ? refusal?.run : undefined,
+    { ...(refusal && contextOfRun(refusal.run)), stack: ports.stackName },
   );
   await ports.codeHost.surfaces?.upsertComment(repository, pullRequest, marker, body);
 }

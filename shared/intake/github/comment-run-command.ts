@@ -5,6 +5,8 @@ import { authorizeActor } from '../../approvals/authorize.ts';
 import { givenBefore, withdrawDecisionByDigest } from '../../approvals/withdraw-decision.ts';
 import { LockkeeperError, type Problem, problemOf } from '../../errors/error.ts';
 import { affectedEnvironments, cancelRun } from '../../lifecycle/control/cancel.ts';
+import { retryRun } from '../../lifecycle/control/retry.ts';
+import { followsBranch } from '../../model/run/run.ts';
 import type { Comment, Repository } from '../../ports/code-host.ts';
 import { hasWriteAccess } from '../../ports/code-host.ts';
 import { renderRefusedCommand } from '../../render/github/refused-command.ts';
@@ -21,7 +23,7 @@ type CommentEvent = InboundEventOf<'issue_comment'>;
 type CommentCommand = NonNullable<CommentEvent['comment']['wished']>;
 
 /**
- * Handles `/lockkeeper withdraw <digest>`, `cancel <run>` and `undo <run> [--restore]`. Verifies the comment with GitHub and authorizes it
+ * Handles `/lockkeeper withdraw <digest>`, `cancel <run>`, `retry <run>` and `undo <run> [--restore]`. Verifies the comment with GitHub and authorizes it
  * like the CLI command. A refusal gets a reply only if the author has write access.
  */
 export async function handleRunComment(ports: Ports, event: CommentEvent, command: CommentCommand, repository: Repository): Promise<void> {
@@ -34,7 +36,7 @@ export async function handleRunComment(ports: Ports, event: CommentEvent, comman
   ports.log.info('refused a comment command', { intake: id, code: problem.code });
   if (!hasWriteAccess(await ports.codeHost.permission(repository, sender.login))) return;
   const refused = { author: sender.login, asked: `${command.verb} ${command.of}`, problem: maskProblem(ports, problem), stack: ports.stackName };
-  const { marker, body } = renderRefusedCommand(id, refused);
+  const { marker, body } = renderRefusedCommand(id, { ...refused, about: command.verb === 'withdraw' ? { digest: command.of } : { run: command.of } });
   await ports.codeHost.surfaces?.upsertComment(repository, comment.pullRequest, marker, body);
 }
 
@@ -56,7 +58,7 @@ async function execute(
         givenBefore(Math.min(Date.parse(at), Date.parse(event.receivedAt)), ports.timing),
       );
       await logEvent(ports, run, 'withdrawn', { detail: `by ${by.name}` });
-    } else await cancelOrUndo(ports, event, verb, of, repository);
+    } else await actOnRun(ports, event, verb, of, repository);
     return undefined;
   } catch (error) {
     const problem = problemOf(error);
@@ -66,16 +68,19 @@ async function execute(
 }
 
 /** The author must be authorized in the run's environments. Undoing protected changes still requires approval. */
-async function cancelOrUndo(
+async function actOnRun(
   ports: BasePorts & Pick<Ports, 'codeHost' | 'stack'>,
   { id, sender, comment }: CommentEvent,
-  verb: 'cancel' | 'undo',
+  verb: 'cancel' | 'undo' | 'retry',
   of: string,
   repository: Repository,
 ): Promise<void> {
   const run = await findRun(ports, repository.id, of);
   const policy = await loadPolicy(ports, repository);
-  await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments: affectedEnvironments(run) });
+  // Like "Re-run" on its check, retrying an event's run needs only write access.
+  const environments = verb === 'retry' && followsBranch(run) ? [] : affectedEnvironments(run);
+  await authorizeActor(ports, { name: sender.login, through: 'github' }, { repository, policy, environments });
+  if (verb === 'retry') return void (await retryRun(ports, run, id, sender.login));
   if (verb === 'undo') return void (await undoRun(ports, run, { start: id, restore: comment.wished?.restore, triggeredBy: sender.login }));
   if ((await cancelRun(ports, run, { name: sender.login })) === 'stopped') return;
   const message = `Run ${run.id.slice(0, 12)} was not cancelled because it is already finishing. It will start no more changes.`;

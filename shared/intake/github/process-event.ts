@@ -14,6 +14,7 @@ import { triggerOf } from '../requests/trigger.ts';
 import type { CheckButtonEvent } from './check-button.ts';
 import { handleCheckButton } from './check-button.ts';
 import { handleDecisionComment } from './comment-decision.ts';
+import { handleHandoverComment } from './comment-handover.ts';
 import { handleLineComment } from './comment-line-command.ts';
 import { handlePruneComment } from './comment-prune.ts';
 import { handleRunComment } from './comment-run-command.ts';
@@ -83,6 +84,7 @@ function dispatch(ports: Ports, event: InboundEvent, repository: Repository): Pr
     case 'issue_comment':
       if (event.comment.answered) return handleDecisionComment(ports, event, event.comment.answered, repository);
       if (event.comment.wished) return handleRunComment(ports, event, event.comment.wished, repository);
+      if (event.comment.handover) return handleHandoverComment(ports, event, event.comment.handover, repository);
       if (event.comment.prune) return handlePruneComment(ports, event, repository);
       return event.comment.said ? handleLineComment(ports, event, event.comment.said, repository) : handleRetryComment(ports, event, repository);
   }

@@ -5,7 +5,7 @@ import { retryRun } from '../../lifecycle/control/retry.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../model/phase/phase.ts';
 import type { Run } from '../../model/run/run.ts';
 import { followsBranch, isDashboardRun } from '../../model/run/run.ts';
-import type { Repository } from '../../ports/code-host.ts';
+import type { PullRequest, Repository } from '../../ports/code-host.ts';
 import { hasWriteAccess } from '../../ports/code-host.ts';
 import { publish, publishStart } from '../../reporting/publish/publish.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -41,13 +41,27 @@ export async function handleSuiteRerun(ports: Ports, event: InboundEventOf<'chec
   if (runs.length === 0) await recheckPolicy(ports, event, repository, event.suite.sha);
 }
 
-/** Handles `/lockkeeper retry` from a user with write access by retrying the head commit's newest finished run. */
+/**
+ * Handles `/lockkeeper retry` from a user with write access by retrying the head commit's newest finished run. On a merged pull request, retries
+ * the merge commit's runs that did not succeed.
+ */
 export async function handleRetryComment(ports: Ports, event: InboundEventOf<'issue_comment'>, repository: Repository): Promise<void> {
-  const verified = await authorizeComment(ports, event, repository, isRetryComment);
+  const verified = await authorizeComment(ports, event, repository, isRetryComment, true);
   if ('ignored' in verified) return ports.log.info(`ignored a retry comment: ${verified.ignored}`, { intake: event.id, ...event.comment });
-  const [run] = verified.runs.filter(({ phase }) => phase === 'done');
-  if (!run) return ports.log.info('ignored a retry comment: the head commit has no finished run', { intake: event.id, ...event.comment });
-  await rerun(ports, event, run);
+  const runs = verified.pull.open
+    ? verified.runs.filter(hasEnded).slice(0, 1)
+    : (await mergeRuns(ports, repository, event.comment.pullRequest)).filter(hasFailed);
+  if (runs.length === 0) return ports.log.info('ignored a retry comment: the head commit has no finished run', { intake: event.id, ...event.comment });
+  for (const run of runs) await rerun(ports, event, run);
+}
+
+const hasFailed = (run: Run): boolean => hasEnded(run) && run.outcome !== 'complete';
+
+/** The newest runs of the default branch, if this pull request merged its tip. Retrying an older commit would change nothing (P6). */
+async function mergeRuns(ports: Pick<Ports, 'codeHost' | 'table'>, repository: Repository, pullRequest: number): Promise<Run[]> {
+  const tip = await ports.codeHost.branchTip(repository, repository.defaultBranch);
+  if (tip === undefined || (await ports.codeHost.mergedPullRequest(repository, tip)) !== pullRequest) return [];
+  return newestPerScope(await listEventRuns(ports, repository, (run) => run.commit === tip && run.pullRequest === undefined));
 }
 
 /**
@@ -60,7 +74,7 @@ export async function authorizeComment(
   repository: Repository,
   matchesCommand: (body: string) => boolean,
   allowClosed = false,
-): Promise<{ readonly runs: readonly Run[] } | { readonly ignored: string }> {
+): Promise<{ readonly pull: PullRequest; readonly runs: readonly Run[] } | { readonly ignored: string }> {
   const { sender, comment } = event;
   const { pullRequest } = comment;
   if (sender.type === 'Bot') return { ignored: 'the author is a bot' };
@@ -71,7 +85,7 @@ export async function authorizeComment(
   if (!known) return { ignored: 'the comment on GitHub does not match the event' };
   const pull = await ports.codeHost.pullRequest(repository, pullRequest);
   if (!pull || !(pull.open || allowClosed) || pull.head.fork) return { ignored: 'the pull request is not open, or comes from a fork' };
-  return { runs: await listEventRuns(ports, repository, (one) => one.commit === pull.head.sha && one.pullRequest === pullRequest) };
+  return { pull, runs: await listEventRuns(ports, repository, (one) => one.commit === pull.head.sha && one.pullRequest === pullRequest) };
 }
 
 /** Lists event-triggered runs, newest first. CLI runs have their own options and must be retried from the CLI. */

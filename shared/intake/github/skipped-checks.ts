@@ -19,13 +19,19 @@ export const isStillManagedCheck = (id: string, commit: string): boolean => id =
  * For a commit without a plan file, publishes a check listing the resources still managed. Skipped if there are none, unless the policy sets
  * `checks: always`.
  */
-export async function showStillManaged(ports: Pick<Ports, 'codeHost' | 'table'>, run: NewRun, policy: Policy): Promise<void> {
+export async function showStillManaged(ports: Pick<Ports, 'codeHost' | 'table' | 'stackName'>, run: NewRun, policy: Policy): Promise<void> {
   const ledger = await readLedger(ports.table, runScope(run));
   const managed = ledger.filter((line) => line.entries.length > 0).map((line) => ({ id: line.line, keys: line.entries.map((entry) => entry.key) }));
   if ((managed.length === 0 && policy.checks !== 'always') || !ports.codeHost.surfaces) return;
   const { plan, environment, scope, commit, repository, pullRequest } = run;
   const shown = { plan: { name: plan.name, path: plan.path }, environment, scope, commit, ofPullRequest: pullRequest !== undefined, lines: managed };
-  await ports.codeHost.surfaces.upsertCheck(repository, { ...renderStillManaged(shown), commit, externalId: externalId(commit), status: 'completed' });
+  const at = { pullRequest, branch: run.branch, stack: ports.stackName };
+  await ports.codeHost.surfaces.upsertCheck(repository, {
+    ...renderStillManaged({ ...shown, at }),
+    commit,
+    externalId: externalId(commit),
+    status: 'completed',
+  });
 }
 
 /** With `checks: always`, publishes a check even though the event targets no environment. */

@@ -4,9 +4,11 @@ import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
-import { knownRepositories } from '../../store/repositories/known-repository.ts';
+import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
+import { occupiedScopes } from '../../store/repositories/repository-scopes.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
+import { findOnCodeHost } from '../requests/find-repository.ts';
 import { type CleanUpOutcome, destroyIfAbandoned } from './abandoned-scope.ts';
 
 const maxScopesPerMessage = 50;
@@ -20,7 +22,7 @@ type Counts = Record<CleanUpOutcome | 'failed', number>;
  * fixed order, one batch per message, so a failing scope cannot block later ones. Failures are logged and retried the next night.
  * Does nothing locally, because git knows no pull requests and only the branches of one clone.
  */
-export async function cleanUp(ports: BasePorts & Pick<Ports, 'codeHost' | 'serves'>, { after }: Pick<CleanUpMessage, 'after'>): Promise<void> {
+export async function cleanUp(ports: BasePorts & Pick<Ports, 'codeHost' | 'serves' | 'stackName'>, { after }: Pick<CleanUpMessage, 'after'>): Promise<void> {
   if (!ports.codeHost.deliveries) return;
   const until = ports.clock.now() + ports.timing.functionTimeout / 2;
   const counts: Counts = { kept: 0, empty: 0, refused: 0, tended: 0, removing: 0, failed: 0 };
@@ -46,7 +48,7 @@ async function queueNextBatch(ports: Pick<Ports, 'queues' | 'log'>, counts: Coun
 
 /** Lists the repositories this installation serves, sorted by id. A renamed repository appears once. */
 async function repositoriesFrom(ports: Pick<Ports, 'serves' | 'table'>, from = ''): Promise<Repository[]> {
-  const known = (await knownRepositories(ports.table)).filter((one) => ports.serves(one) && one.id >= from);
+  const known = (await everyRepository(ports.table)).filter((one) => ports.serves(one) && one.id >= from);
   return [...new Map(known.map((one) => [one.id, one])).values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
@@ -63,24 +65,17 @@ async function scopesAfter(
 
 /** Returns undefined if either cannot be read; the repository is then skipped until the next night. */
 async function loadRepositoryAndPolicy(
-  ports: Pick<Ports, 'codeHost' | 'table' | 'log' | 'timing'>,
+  ports: Pick<Ports, 'codeHost' | 'table' | 'log' | 'timing' | 'stackName'>,
   known: Repository,
 ): Promise<Parameters<typeof destroyIfAbandoned>[1] | undefined> {
   return logFailure(ports, { repository: known.id }, async () => {
-    const repository = await fetchRepository(ports, known);
+    const repository = await findOnCodeHost(ports, known);
     if (repository) return { repository, policy: await loadPolicy(ports, repository) };
-    ports.log.warn('repository was deleted or the GitHub App has no access to it', { repository: known.id });
+    const next = `lockkeeper retire ${known.id} --stack ${ports.stackName ?? '<name>'}`;
+    const about = { repository: known.id, name: `${known.owner}/${known.name}`, next };
+    if ((await occupiedScopes(ports.table, known.id)).length > 0) ports.log.warn('repository was deleted or the GitHub App has no access to it', about);
     return undefined;
   });
-}
-
-/** Tries each name the repository has had until one resolves to its id. */
-async function fetchRepository(ports: Pick<Ports, 'codeHost' | 'table'>, { id }: Repository): Promise<Repository | undefined> {
-  for (const named of (await knownRepositories(ports.table)).filter((one) => one.id === id)) {
-    const found = await ports.codeHost.repository(named);
-    if (found?.id === id) return found;
-  }
-  return undefined;
 }
 
 const cleanUpScope = async (

@@ -9,6 +9,11 @@ export async function recordRepository(writer: Writer, repository: Repository): 
   const { id, owner, name, defaultBranch } = repository;
   const known = await knownRepository(writer.table, owner, name);
   if (known?.id === id && known.defaultBranch === defaultBranch) return;
+  // The repository that had this name may still have resources.
+  if (known && known.id !== id) {
+    const displaced = { format: 1, ...known, repo: repositoriesPartition, order: `displaced#${known.id}` };
+    await write(writer, repositoryNameKey(owner, `${name}#${known.id}`), { put: displaced }, always);
+  }
   const listed = { repo: repositoriesPartition, order: `repository#${id}` };
   await write(writer, repositoryNameKey(owner, name), { put: { format: 1, id, owner, name, defaultBranch, ...listed } }, always);
 }
@@ -19,6 +24,12 @@ const repositoriesPartition = 'repositories';
 /** Lists every repository that has sent an event. A renamed repository appears once per name. */
 export async function knownRepositories(table: Table): Promise<Repository[]> {
   return (await table.list({ index: 'repo', partition: repositoriesPartition, prefix: 'repository#' })).map(parseRepository);
+}
+
+/** Like {@link knownRepositories}, with those whose name another repository has taken. Check the id before using such a name. */
+export async function everyRepository(table: Table): Promise<Repository[]> {
+  const displaced = await table.list({ index: 'repo', partition: repositoriesPartition, prefix: 'displaced#' });
+  return [...displaced.map(parseRepository), ...(await knownRepositories(table))];
 }
 
 /** The repository that last used this name, if any. */

@@ -5,6 +5,7 @@ import { explainAwsError } from '../../../functions/cli/backends/remote/aws-prob
 import { sendCommand, waitForRunId } from '../../../functions/cli/backends/remote/command.ts';
 import { decideThroughApi, sendWithdrawal } from '../../../functions/cli/backends/remote/decisions.ts';
 import { type Installation, installationFromOutputs, remoteSession } from '../../../functions/cli/backends/remote/installation.ts';
+import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { latestReceipt, receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
@@ -33,7 +34,7 @@ import { openRecorder, type Recorder } from './recorder.ts';
  * Evaluates `--stack` commands against the user policies in docs/guides/deploy.md. The CloudFormation call is added manually because it is not
  * emulated. GetCallerIdentity needs no permission.
  */
-const people = ['reader', 'operator', 'approver'] as const;
+const people = ['reader', 'operator', 'approver', 'administrator'] as const;
 const stackName = 'Lockkeeper';
 
 let harness: EmulatorHarness;
@@ -52,6 +53,7 @@ beforeAll(async () => {
   await looks();
   await asks();
   await decides();
+  await retires();
   const described = { action: 'cloudformation:DescribeStacks', resource: arn('cloudformation', `stack/${stackName}/0a1b2c`), keys: {} };
   calls = [...recorder.requests().flatMap((request) => callsOf(request)), ...people.map((caller) => ({ caller, ...described }))];
 });
@@ -80,11 +82,12 @@ describe('user access to AWS through --stack', () => {
     expect(grants.filter((grant) => !used.has(grant) && !read(grant)).map(({ entry, action, resource }) => `${entry} ${action} ${resource}`)).toEqual([]);
   });
 
-  it('needs no table, queue or bucket write, and a separate right to run and to decide [SEC-90]', () => {
+  it('needs no table, queue or bucket write, and a separate right to run, to decide and to retire [SEC-90]', () => {
     const writes = grants.filter(({ action }) => !/:(Get|List|Query|Describe)\w*$/.test(action));
     expect(writes.map(({ entry, action, resource }) => `${entry} ${action} ${resource.split(apiId)[1]}`)).toEqual([
       'operator execute-api:Invoke /*/POST/cli/run',
       'approver execute-api:Invoke /*/POST/cli/decide',
+      'administrator execute-api:Invoke /*/POST/cli/retire',
     ]);
   });
 
@@ -93,7 +96,7 @@ describe('user access to AWS through --stack', () => {
     expect(events).toEqual(expect.arrayContaining(['decided approve by robin', 'withdrawn by robin']));
   });
 
-  it.each(['run', 'decide'])('is refused on /cli/%s without a signature', async (route) => {
+  it.each(['run', 'decide', 'retire'])('is refused on /cli/%s without a signature', async (route) => {
     const response = await fetch(`${harness.stack.outputs['CliApiUrl']}/${route}`, { method: 'POST', body: '{}' });
     expect([response.status, await response.json()]).toEqual([403, { message: 'Forbidden' }]);
   });
@@ -188,6 +191,14 @@ async function decides(): Promise<void> {
   decidedRun = await sendWithdrawal(stack, run.repository.id, question.digest, 'robin');
 }
 
+async function retires(): Promise<void> {
+  const stack = await stackFor('administrator');
+  harness.sim.control.edit('github.install', { installed: false });
+  harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*', fail: { status: 404 } });
+  const { runs: started } = await awaitRetirement(stack, await sendRetirement(stack, `${demo.owner}/${demo.repository}`, 'destroy'), patience);
+  expect(started.map(({ outcome }) => outcome)).toEqual(['complete']);
+}
+
 interface Statement {
   readonly Action: string | readonly string[];
   readonly Resource: string | readonly string[];
@@ -204,7 +215,7 @@ function policyUnder(heading: string): readonly Statement[] {
   return (JSON.parse(filled) as { Statement: Statement[] }).Statement;
 }
 
-const headings = { reader: ['Look'], operator: ['Look', 'Run'], approver: ['Look', 'Decide'] } as const;
+const headings = { reader: ['Look'], operator: ['Look', 'Run'], approver: ['Look', 'Decide'], administrator: ['Look', 'Retire'] } as const;
 
 function grantsFor(entry: (typeof people)[number]): Grant[] {
   const statements = headings[entry].flatMap(policyUnder);

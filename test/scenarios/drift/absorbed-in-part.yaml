@@ -38,7 +38,7 @@ steps:
       says:
         - '"one" → "by-hand"'
         - 'the plan file changes values.COLOUR of Vercel variable COLOUR (preview, branch feat) to "green"'
-        - "`lockkeeper reconcile env --pr 1`"
+        - "`lockkeeper reconcile env --pr 1 --stack lockkeeper`"
         - "the live value of values.HIDDEN of Vercel variable HIDDEN (preview, branch feat) is hidden"
         - '!"green" →'
         - "!not-for-the-page"

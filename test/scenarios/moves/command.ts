@@ -12,6 +12,7 @@ import { decideThroughApi, sendWithdrawal, waitUntilEvaluated } from '../../../f
 import type { Caller } from '../../../functions/cli/backends/remote/identity.ts';
 import type { Installation } from '../../../functions/cli/backends/remote/installation.ts';
 import { findLedgerName } from '../../../functions/cli/backends/remote/ledger-name.ts';
+import { awaitRetirement, sendRetirement } from '../../../functions/cli/backends/remote/retire.ts';
 import { readPlanBytes } from '../../../functions/cli/checkout/plan-file.ts';
 import { parseCommandLine } from '../../../functions/cli/command-line.ts';
 import { absorbInto, absorbResult } from '../../../functions/cli/commands/absorb.ts';
@@ -21,6 +22,7 @@ import { initialize } from '../../../functions/cli/commands/init.ts';
 import { log } from '../../../functions/cli/commands/log.ts';
 import { diffPlans, showPlan } from '../../../functions/cli/commands/plans.ts';
 import { receiptOfRun } from '../../../functions/cli/commands/receipt.ts';
+import { retireAction, retireResult } from '../../../functions/cli/commands/retire.ts';
 import { cancelResult } from '../../../functions/cli/commands/run-action.ts';
 import { runs } from '../../../functions/cli/commands/runs.ts';
 import { show } from '../../../functions/cli/commands/show.ts';
@@ -31,7 +33,6 @@ import { withdrawalResult } from '../../../functions/cli/commands/withdraw.ts';
 import { buildLineCommand, type Invocation, ledgerOptions, moveTarget, type RunCommand, worksFromLedger } from '../../../functions/cli/model/input.ts';
 import type { CommandResult } from '../../../functions/cli/model/result.ts';
 import type { Store } from '../../../functions/cli/model/session.ts';
-import type { HintFlags } from '../../../functions/cli/output/next-command.ts';
 import { printDiagnostics } from '../../../functions/cli/output/print-result.ts';
 import { runResult } from '../../../functions/cli/output/run-result.ts';
 import { planFacts } from '../../../functions/cli/runs/outcome.ts';
@@ -64,21 +65,13 @@ import { queueStep } from '../../../shared/store/runs/phase.ts';
 import { undoRun } from '../../../shared/store/runs/undo.ts';
 import { scopeKey, scopePath } from '../../../shared/table/keys.ts';
 import { stackAs } from '../../support/harness/cli-api.ts';
-import { drainQueues, type Outcome, planPath, principalOf, requestedDigests, type ScenarioFixture } from '../fixture.ts';
+import { drainQueues, hintFlagsOf, type Outcome, planPath, principalOf, requestedDigests, type ScenarioFixture } from '../fixture.ts';
 import { move } from '../move.ts';
 import type { Step } from '../scenario.ts';
 import { consoleOf, driftIngest, driftRead } from './drift-read.ts';
 
-const stack = 'lockkeeper';
 const repository = { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' };
 const aborted = AbortSignal.abort();
-/** Flags added to suggested commands. Local runs have none. */
-const hintFlagsOf = ({ scenario }: ScenarioFixture): HintFlags => ({
-  sim: false,
-  local: false,
-  stateDir: '.lockkeeper',
-  ...(scenario.host === 'machine' ? {} : { stack }),
-});
 /** Never waits, because the queues are drained before a result is read. */
 const patience = { progress: { show: () => undefined, clear: () => undefined }, signal: aborted };
 
@@ -89,7 +82,9 @@ export const command = {
    */
   command: move(z.string(), async (fixture, line, step) => {
     try {
-      const answer = await perform(fixture, invocationOf(fixture, line), step);
+      fixture.typed = undefined;
+      fixture.typed = invocationOf(fixture, line);
+      const answer = await perform(fixture, { ...fixture.typed, ...hintFlagsOf(fixture) }, step);
       printDiagnostics(consoleOf(fixture).reporter, answer);
       const text = answer.text({ paint: painter(false), colour: false, width: 100 });
       fixture.printed.push(text, JSON.stringify(answer.document));
@@ -135,6 +130,7 @@ async function perform(fixture: ScenarioFixture, invocation: Invocation, step: S
   if (name === 'approve' || name === 'reject') return runDecision(fixture, { ...invocation, command: name }, step);
   if (name === 'withdraw') return runWithdraw(fixture, invocation, step);
   if (name === 'cancel' || name === 'undo') return runCancelOrUndo(fixture, { ...invocation, command: name }, step);
+  if (name === 'retire') return runRetire(fixture, { repository: '', ...invocation }, step);
   if (name === 'retry') return runRetry(fixture, invocation, step);
   if (name === 'confirm') return runConfirm(fixture, invocation, step);
   if (name === 'freeze' || name === 'unfreeze') return runFreeze(fixture, { ...invocation, command: name }, step);
@@ -206,7 +202,7 @@ async function runAbsorb(fixture: ScenarioFixture, invocation: Invocation, step:
 
 /** The checkout's branch, commit and pull request, overridden by flags. */
 function resolveTarget(fixture: ScenarioFixture, { env, pr, branch, sha }: Invocation) {
-  const pull = fixture.pulls.get(fixture.on);
+  const pull = [...fixture.pulls.values()].find((one) => one.number === pr && one !== fixture.pulls.get('queue')) ?? fixture.pulls.get(fixture.on);
   const number = pr ?? (branch === undefined && pull?.number ? pull.number : undefined);
   const state = fixture.house.sim.state().github.repositories[0];
   const on = branch ?? pull?.branch ?? 'main';
@@ -416,6 +412,13 @@ async function runFreeze(fixture: ScenarioFixture, invocation: Invocation & { co
     await waitForCommand(store, id, patience);
   }
   return freezeResult(environment, { current: await readFreeze(store, repository.id, environment), before }, hintFlagsOf(fixture));
+}
+
+async function runRetire(fixture: ScenarioFixture, invocation: Invocation & { repository: string }, step: Step): Promise<CommandResult> {
+  const id = await sendRetirement(stackOf(fixture, step), invocation.repository, retireAction(invocation));
+  if (step.unheard) return pendingResult;
+  await drainQueues(fixture, step);
+  return retireResult(storeOf(fixture), await awaitRetirement(stackOf(fixture, step), id, patience), { ...invocation, stack });
 }
 
 async function runRetry(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {

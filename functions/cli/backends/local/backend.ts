@@ -1,3 +1,4 @@
+import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { isFile } from '../../checkout/plan-name.ts';
 import { locateScope, resolveCheckout, resolveScope } from '../../checkout/release.ts';
@@ -38,6 +39,10 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
       return storage.write(checkout.folder, (sessions) => use(createLocalWriter(sessions, checkout, { ...context, ...project })));
     },
     run: (request) => (request.lineCommand?.verb === 'confirm' ? confirmManualStep(request, request.lineCommand.line, local) : startLocalRun(request, local)),
+    async retire() {
+      const hint = 'Local state does not need the remote: destroy or forget each scope in the clone, keeping its remote’s address unchanged.';
+      throw new LockkeeperError({ code: 'USAGE', message: 'retire acts on an installation and needs --stack.', hint });
+    },
     scan: (request) => startLocalScan(request, local),
   };
 }

@@ -59,7 +59,9 @@ export function selectPlan(known: KnownPlans, given: string): PlanSource {
   if (named) return { name: named.name, path: given };
   const exists = isFile(cwd, path);
   const found = exists ? undefined : (listedPlan(listed, given) ?? formerPlan(listed, stored, path));
-  if (found) return found;
+  // Suggested commands omit the default path, and would then cover every plan.
+  if (found)
+    return found.path === defaultPlanPath && !listed.some(({ name }) => name === found.name) && listed.length > 0 ? { ...found, path: found.name } : found;
   if (problem && !(isSameFile(path, defaultPlanPath) && stored.every(({ name }) => name === defaultPlanName))) {
     const applied = planThatApplied(stored, path);
     if (applied) return { name: applied.name, path: given };
@@ -115,15 +117,15 @@ function currentPlans(known: KnownPlans, selected: readonly PlanSource[]): PlanS
   const { cwd, root, listed, stored, problem } = known;
   const applied = stored.flatMap(({ name, paths }) => (!isPlanName(name) ? [pathFrom(cwd, join(root, name))] : name === defaultPlanName ? paths : []));
   const unlisted = problem ? [] : applied.filter((path) => isFile(cwd, path) && !planWithPath(listed, path)).map((path) => selectPlan(known, path));
-  const all = [...listed, ...unlisted, ...selected.filter(({ path }) => isFile(cwd, path))];
+  const isOnlyPlan = listed.length === 0 && stored.every(({ name }) => name === defaultPlanName);
+  const isCurrent = ({ name, path }: PlanSource): boolean => isOnlyPlan || isFile(cwd, path) || listed.some((plan) => plan.name === name);
+  const all = [...listed, ...unlisted, ...selected.filter(isCurrent).map(({ name, path }) => ({ name, path }))];
   return [...new Map(all.map((plan) => [plan.name, plan])).values()];
 }
 
 /** Stores every plan's file, so that the run sees lines that moved between them in the working tree. */
 export async function storePlans(store: Store, known: KnownPlans, selected: readonly PlanSource[]): Promise<Pick<RunOptions, 'plans'>> {
-  const plans = currentPlans(known, selected);
-  if (known.listed.length === 0 && [...plans, ...known.stored].every(({ name }) => name === defaultPlanName)) return {};
-  return { plans: await Promise.all(plans.map((plan) => withFile(store, known, plan))) };
+  return { plans: await Promise.all(currentPlans(known, selected).map((plan) => withFile(store, known, plan))) };
 }
 
 /** The run options that concern plans. @throws LockkeeperError PLAN_MISSING if a `move` has no file to move to. */

@@ -1,13 +1,14 @@
 import { z } from 'zod';
-import type { CliRoute, DecideRequest, RunRequest } from '../../../../events/cli-request.ts';
+import type { CliRoute, DecideRequest, RetireRequest, RunRequest } from '../../../../events/cli-request.ts';
 import { codes } from '../../../../shared/errors/codes.ts';
 import { LockkeeperError, type Problem } from '../../../../shared/errors/error.ts';
 import type { Clock } from '../../../../shared/ports/clock.ts';
 
-/** The IAM-authenticated routes through which the CLI makes every change to an installation. Both return the parsed response. */
+/** The IAM-authenticated routes through which the CLI makes every change to an installation. Each returns the parsed response. */
 export interface InstallationApi {
   run(request: RunRequest): Promise<unknown>;
   decide(request: DecideRequest): Promise<unknown>;
+  retire(request: RetireRequest): Promise<unknown>;
 }
 
 /** One HTTP attempt. Status 0: there was no response, and `body` says why. */
@@ -27,8 +28,10 @@ export function createInstallationApi(post: Post, clock: Pick<Clock, 'sleep'>): 
       await clock.sleep(125 * 2 ** attempt * (1 + Math.random()));
     }
   }
-  return { run: (request) => send('run', request), decide: (request) => send('decide', request) };
+  return { run: (request) => send('run', request), decide: (request) => send('decide', request), retire: (request) => send('retire', request) };
 }
+
+const policyNames: Readonly<Record<CliRoute, string>> = { run: 'Run', decide: 'Decide', retire: 'Retire' };
 
 export const isTransient = (status: number): boolean => status === 0 || status === 429 || status >= 500;
 
@@ -40,8 +43,10 @@ function failure(route: CliRoute, { statusCode, body }: Awaited<ReturnType<Post>
     return new LockkeeperError({
       code: 'AWS_ACCESS',
       message: `API Gateway refused POST /cli/${route} (403).`,
-      hint: `You need execute-api:Invoke on that route: the ${route === 'run' ? 'Run' : 'Decide'} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`,
+      hint: `You need execute-api:Invoke on that route: the ${policyNames[route]} policy in docs/guides/deploy.md. If you have it, log in again and check this machine’s clock.`,
     });
+  if (statusCode === 404 && route === 'retire')
+    return new LockkeeperError({ code: 'STACK_UNKNOWN', message: 'The installation is older than this command.', hint: 'Update it (docs/guides/upgrade.md).' });
   return new LockkeeperError({ code: 'STORE_UNREACHABLE', message: `POST /cli/${route} failed: ${statusCode === 0 ? body : `HTTP ${statusCode}`}.`, hint });
 }
 

@@ -3,6 +3,7 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { scopeName } from '../../../../shared/plan/scope.ts';
 import { readFreeze } from '../../../../shared/store/freezes/freeze.ts';
 import { readFindings } from '../../../../shared/store/scans/store-findings.ts';
+import { namedCommit } from '../../checkout/named-commit.ts';
 import { committedPolicies, planReference } from '../../checkout/plan-name.ts';
 import { assertPushed, pathInRepository } from '../../checkout/pushed.ts';
 import type { Release } from '../../checkout/release.ts';
@@ -23,6 +24,7 @@ import { identifyApprover, identifyCaller, identifyUser } from './identity.ts';
 import type { Installation } from './installation.ts';
 import { findRepository, openInstallation, remoteSession, waitForRemoteRun } from './installation.ts';
 import { findLedgerName } from './ledger-name.ts';
+import { awaitRetirement, sendRetirement } from './retire.ts';
 
 /** Each poll is a billed AWS request. */
 const pollIntervalMs = 500;
@@ -61,6 +63,11 @@ export function createRemoteBackend(name: string, context: Context): Backend {
         return use({ store, repository }, locateScope({ ...place, repository, scope }, plan));
       }),
     plansInScope: async () => [],
+    retire: (repository, action, use) =>
+      call(async () => {
+        const installation = await openInstallation(name, environment);
+        return use(installation.store, await awaitRetirement(installation, await sendRetirement(installation, repository, action), polling));
+      }),
     write: (purpose, use) =>
       call(async () => {
         const { remote, person } = await (purpose === 'decide' ? identifyApprover : identifyUser)(name, context);
@@ -69,7 +76,10 @@ export function createRemoteBackend(name: string, context: Context): Backend {
     run: (request) =>
       call(async () => {
         const { intent, options, lineCommand, to, as } = request;
-        const { pullRequest, ...release } = await resolveRelease(request, environment, cwd);
+        // A confirmation refers to an existing run, so the current commit need not be pushed.
+        const needsCommit = !worksFromLedger(intent) && lineCommand?.verb !== 'confirm';
+        const sha = needsCommit ? await namedCommit(request, context) : undefined;
+        const { pullRequest, ...release } = await resolveRelease({ ...request, ...(sha && { sha }) }, environment, cwd);
         const { remote } = await (intent === 'plan' ? identifyCaller : identifyUser)(name, context);
         const source = {
           ...requestFields(remote, release, planReference(remote.root, cwd, request.plan)),
@@ -78,15 +88,15 @@ export function createRemoteBackend(name: string, context: Context): Backend {
           ...(pullRequest === undefined ? {} : { pullRequest }),
         };
         reporter.progress.show(`Checking that ${release.sha.slice(0, 7)} is pushed to ${remote.remote}`);
-        // A confirmation refers to an existing run, so the current commit need not be pushed.
-        if (!worksFromLedger(intent) && lineCommand?.verb !== 'confirm') await assertPushed(remote, source);
+        if (needsCommit) await assertPushed(remote, source);
         const bounded = { ...polling, ...leaseTimeout(request) };
         const { installation, run } = await start({ ...source, intent, ...options, ...(lineCommand && { said: lineCommand }) }, bounded);
         return awaitOutcome(remoteSession(installation), run, bounded, request);
       }),
     scan: ({ line, ...selector }) =>
       call(async () => {
-        const release = await resolveRelease(selector, environment, cwd);
+        const sha = await namedCommit(selector, context);
+        const release = await resolveRelease({ ...selector, ...(sha && { sha }) }, environment, cwd);
         const { remote } = await identifyCaller(name, context);
         const source = requestFields(remote, release, pathInRepository(remote.root, cwd, selector.plan));
         const { installation, run } = await start({ ...source, intent: 'drift', ...(line === undefined ? {} : { only: line }) }, polling);

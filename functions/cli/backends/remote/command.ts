@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import type { z } from 'zod';
 import type { RunRequest } from '../../../../events/cli-request.ts';
 import { type CommandRecord, commandRecord } from '../../../../events/command-record.ts';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
@@ -28,10 +29,19 @@ export async function waitForRunId(store: Pick<Store, 'table'>, id: string, poll
 }
 
 /** Waits until the controller has processed a command. @throws LockkeeperError if it refused the command; Interrupted, which leaves the command queued. */
-export async function waitForCommand({ table }: Pick<Store, 'table'>, id: string, { progress, signal }: PollOptions): Promise<CommandRecord> {
+export const waitForCommand = (store: Pick<Store, 'table'>, id: string, polling: PollOptions): Promise<CommandRecord> =>
+  waitForRecord(store, id, commandRecord, polling);
+
+/** Like `waitForCommand`, for a command with any schema. */
+export async function waitForRecord<T extends Pick<CommandRecord, 'status' | 'problem'>>(
+  { table }: Pick<Store, 'table'>,
+  id: string,
+  schema: z.ZodType<T>,
+  { progress, signal }: PollOptions,
+): Promise<T> {
   for (;;) {
     progress.show('Waiting for the installation', `command ${id}`);
-    const command = await readCommand(table, id);
+    const command = schema.parse(await readCommand(table, id));
     if (command.problem) throw installationError(command.problem);
     if (command.status !== 'recorded') return command;
     if (signal.aborted) throw new Interrupted(undefined, `Command ${id} was already sent. Find its run with \`lockkeeper runs\`.`);
@@ -39,9 +49,9 @@ export async function waitForCommand({ table }: Pick<Store, 'table'>, id: string
   }
 }
 
-async function readCommand(table: Store['table'], id: string): Promise<CommandRecord> {
+async function readCommand(table: Store['table'], id: string): Promise<unknown> {
   const item = await table.get(commandKey(id));
   if (!item) throw new LockkeeperError({ code: 'NOT_FOUND', message: `The installation no longer has a record of command ${id}.` });
   const { pk: _pk, sk: _sk, ...attributes } = item;
-  return commandRecord.parse(attributes);
+  return attributes;
 }

@@ -1,0 +1,86 @@
+import { LockkeeperError } from '../../../shared/errors/error.ts';
+import type { Entry } from '../../../shared/model/ledger/entry.ts';
+import type { RunReport } from '../../../shared/model/run/report.ts';
+import { shellQuote } from '../../../shared/model/run/suggested-commands.ts';
+import { defaultPlanPath, planSpellings } from '../../../shared/plan/plan-path.ts';
+import { plain } from '../../../shared/render/text/escape.ts';
+import { count } from '../../../shared/render/text/labels.ts';
+import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import { occupiedScopes } from '../../../shared/store/repositories/repository-scopes.ts';
+import type { Retirement } from '../backends/backend.ts';
+import type { Input } from '../model/input.ts';
+import type { CommandResult } from '../model/result.ts';
+import type { Store } from '../model/session.ts';
+import { exitOfReport, problemOfReport } from '../output/exit-code.ts';
+import { loadRunReport } from '../runs/run-report.ts';
+import type { CommandHandler } from './command.ts';
+
+type RetireInput = Input<'repository', 'forget' | 'yes'>;
+
+/** Lists the resources of a repository that GitHub no longer has and, with `--yes`, destroys or forgets them. */
+export const retireCommand: CommandHandler<RetireInput> = (input, { backend }) =>
+  backend.retire(input.repository, retireAction(input), (store, retirement) => retireResult(store, retirement, input));
+
+/** @throws LockkeeperError USAGE */
+export function retireAction({ repository, forget, yes, env, pr, branch, plan, planGiven }: RetireInput): 'check' | 'destroy' | 'forget' {
+  if ((env ?? pr ?? branch ?? planGiven) !== undefined || !planSpellings(defaultPlanPath).includes(plan))
+    throw new LockkeeperError({ code: 'USAGE', message: 'retire covers every plan, environment and scope.', hint: 'Remove --plan, --env, --pr and --branch.' });
+  if (!/^([\w.-]{1,100}\/[\w.-]{1,100}|\d{1,20})$/.test(repository))
+    throw new LockkeeperError({
+      code: 'USAGE',
+      message: 'The repository must be given as owner/name or as its numeric id.',
+      hint: 'Run `lockkeeper retire --help`.',
+    });
+  return yes ? (forget ? 'forget' : 'destroy') : 'check';
+}
+
+const fates = {
+  delete: 'delete, unless another repository uses it',
+  keep: 'keep, because this scope did not create it',
+  stack: 'cannot be destroyed without its source',
+  manual: 'cannot be undone without a user to confirm it',
+  forget: 'forget',
+} as const;
+
+function fateOf({ createdBy, stack, manual }: Entry): keyof typeof fates {
+  if (createdBy === 'adopted') return 'keep';
+  return stack ? 'stack' : manual?.undo ? 'manual' : 'delete';
+}
+
+export async function retireResult(store: Store, { repository, runs }: Retirement, input: RetireInput): Promise<CommandResult> {
+  const reports = await Promise.all(runs.map((run) => loadRunReport(store, run)));
+  const remaining = (await occupiedScopes(store.table, repository.id)).flatMap(({ address: { plan, environment, scope }, lines }) =>
+    lines.flatMap(({ line, entries }) =>
+      entries.map((entry) => ({ plan, environment, scope, line, label: entry.label, action: input.forget ? ('forget' as const) : fateOf(entry) })),
+    ),
+  );
+  const rows = [...Map.groupBy(remaining, ({ plan, environment, scope }) => `Plan ${plan} in ${environment}, scope ${scope}:`)].flatMap(
+    ([heading, resources]) => [plain(heading), ...resources.map(({ line, label, action }) => `  ${plain(line)}  ${plain(label)}: ${fates[action]}`), ''],
+  );
+  const failed = reports.find((report) => exitOfReport(report) !== 0);
+  const summary = `Repository ${repository.owner}/${repository.name} (id ${repository.id}) has ${count(remaining.length, 'resource')} left.`;
+  const advice = remaining.length === 0 ? [] : nextSteps(repository.id, remaining, input);
+  return {
+    exit: failed ? exitOfReport(failed) : 0,
+    ...(failed && { problem: { ...problemOfReport(failed, input), hint: advice.join(' ') } }),
+    document: { repository, receipts: reports, resources: remaining },
+    text: (screen) => wrapLines([...reports.flatMap(runRows), ...rows, summary, ...advice, ''].join('\n'), screen.columns),
+  };
+}
+
+/** Leaves out the report's hints, because their commands need the repository. */
+function runRows({ run, plan, environment, scope, status, problem, lines, kept }: RunReport): string[] {
+  const problems = lines.flatMap(({ id, problem: own }) => (own ? [`${id}: ${own.message}`] : []));
+  const details = [...(problems.length === 0 && problem ? [problem.message] : problems), ...kept.map((label) => `Kept ${label}`)];
+  return [plain(`Run ${run.slice(0, 12)} of plan ${plan.name} in ${environment}, scope ${scope}: ${status}`), ...details.map((text) => `  ${plain(text)}`), ''];
+}
+
+function nextSteps(id: string, remaining: readonly { readonly action: keyof typeof fates }[], { forget, yes, stack = '' }: RetireInput): string[] {
+  const command = (flags: string): string => `\`lockkeeper retire ${id} ${flags} --stack ${shellQuote(stack)}\``;
+  const warning = 'GitHub does not tell a deleted repository from one where the App is not installed. Make sure that it is no longer in use.';
+  const caveats = yes ? [] : [warning, 'No approval is requested, and freezes are lifted.'];
+  if (forget) return [...caveats, `To stop managing them and leave them at the provider: ${command('--forget --yes')}.`];
+  const isStuck = remaining.some(({ action }) => action === 'stack' || action === 'manual');
+  const stuck = 'Remove stacks and undo manual steps by hand. What they depend on is kept too. ';
+  return [...caveats, `To destroy them: ${command('--yes')}.`, `${isStuck ? stuck : ''}To forget what is left instead: ${command('--forget')}.`];
+}

@@ -1,0 +1,47 @@
+import { LockkeeperError, permanentError } from '../errors/error.ts';
+import { stillReachable } from '../intake/cli/retire.ts';
+import { findOnCodeHost } from '../intake/requests/find-repository.ts';
+import type { Run } from '../model/run/run.ts';
+import type { CodeHost } from '../ports/code-host.ts';
+import type { Ports } from '../runtime/ports.ts';
+
+/**
+ * The ports for a run's control step. A run of `lockkeeper retire` needs no approval, so it checks again before each round that the repository
+ * is still gone.
+ * @throws LockkeeperError USAGE, which fails the run, if the repository is back.
+ */
+export async function portsForRun(ports: Ports, run: Run): Promise<Ports> {
+  if (!run.options.retires) return ports;
+  const found = run.phase === 'preparing' && !run.stopping ? await findOnCodeHost(ports, run.repository) : undefined;
+  if (found) throw permanentError(stillReachable(found));
+  return { ...ports, codeHost: emptyCodeHost };
+}
+
+const nothing = async (): Promise<undefined> => undefined;
+const none = async (): Promise<never[]> => [];
+
+/** Answers for a repository that has no commits, people, checks or comments. */
+const emptyCodeHost: CodeHost = {
+  repository: nothing,
+  file: nothing,
+  async archive({ id }) {
+    throw new LockkeeperError({
+      code: 'PLAN_MISSING',
+      message: 'The stack cannot be destroyed, because its source was in the deleted repository.',
+      hint: `Destroy it with its own tool from a copy of the source, then run \`lockkeeper retire ${id} --forget\`.`,
+    });
+  },
+  pullRequest: nothing,
+  pullRequestsAt: none,
+  openPullRequests: none,
+  mergedPullRequest: nothing,
+  branchTip: nothing,
+  defaultTip: nothing,
+  comment: nothing,
+  mergeBase: nothing,
+  ancestry: async () => 'unknown',
+  permission: async () => 'none',
+  isPerson: async () => false,
+  inTeam: async () => false,
+  authorsOf: none,
+};
