@@ -418,7 +418,7 @@ async function runRetire(fixture: ScenarioFixture, invocation: Invocation & { re
   const id = await sendRetirement(stackOf(fixture, step), invocation.repository, retireAction(invocation));
   if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
-  return retireResult(storeOf(fixture), await awaitRetirement(stackOf(fixture, step), id, patience), { ...invocation, stack });
+  return retireResult(storeOf(fixture), await awaitRetirement(stackOf(fixture, step), id, patience), { ...invocation, stack: 'lockkeeper' });
 }
 
 async function runRetry(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {
