@@ -5,7 +5,7 @@ import type { History } from './model/generate.ts';
 import { addCounts, historyOf, minimize, play, replayCommand, seedsFrom, traceText } from './search.ts';
 import { type VariantName, variants } from './variants.ts';
 
-const usage = `Usage: npm run test:history -- [--on ${Object.keys(variants).join('|')}] [--without <move or edit>,...]
+const usage = `Usage: npm run test:history -- [--on ${Object.keys(variants).join('|')}] [--without <move, edit or kind of line>,...]
   [--from <seed>] [--count <histories>]   play histories and list those that fail (default: 1000 from seed 1)
   --seed <seed> [--save <file>]           replay one history, shrink it if it fails, and print its trace
   --file <file>                           replay a saved history`;

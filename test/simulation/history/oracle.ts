@@ -136,7 +136,8 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
       const isGivenUp = lines.every(({ plan, line }) => plan === actor.plan && (actor.does !== 'forget' || (actor.only ?? line) === line));
       if (hold.dropped || (removes && (isGivenUp || (hold.plan === actor.plan && actor.does === 'undo')))) scope.holds.delete(key);
     }
-    if (actor.does === 'forget') for (const [key, lines] of scope.declarers) if (actor.only === undefined || lines.has(actor.only)) spare(key, scope);
+    if (actor.does === 'forget' && !ending)
+      for (const [key, lines] of scope.declarers) if (actor.only === undefined || lines.has(actor.only)) spare(key, scope);
     if (actor.does !== 'apply') for (const [id, owner] of owners) if (owner === scope) owners.delete(id);
   }
 
@@ -220,10 +221,9 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     return !declared.from || (source !== undefined && resource.value.includes(source.value));
   }
 
-  function green({ actor, commit, report }: Result, scope: Scope): void {
-    const lines = commit?.tree.find(({ path }) => path === report.plan.path)?.lines ?? [];
+  function green({ actor }: Result, scope: Scope, applied: readonly Declared[]): void {
     const meanwhile = changes.slice(began.get(actor.run)).filter((change) => change.actor.run !== actor.run);
-    for (const declared of declaredBy(lines, placeOf(scope.repository, scope.branch, scope.environment))) {
+    for (const declared of applied) {
       const key = keyOf(declared, scope);
       const resource = live.get(key);
       if (!resource || !isSatisfied(declared, scope)) {
@@ -254,12 +254,16 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     if (internal) throw new Violation('internal-error', `${describe(actor, scope)} failed: ${internal.message}`);
     if (report.status === 'awaiting') requests.set(actor.run, result);
     if (actor.does !== 'apply') return;
+    const lines = commit?.tree.find(({ path }) => path === report.plan.path)?.lines ?? [];
+    const applied = declaredBy(lines, placeOf(scope.repository, scope.branch, scope.environment));
+    // An existing resource that already matches its line is adopted without a question.
+    for (const { key, value } of applied) if (value !== undefined && live.get(key)?.value === value) adopted.add(live.get(key)?.id ?? '');
     // A run that is not judged below may still have released a root without its guard.
     const isJudged = isLive(scope.branch) && actor.scope === scopeOf(scope.branch) && !ending;
     if (!isJudged || report.status !== 'complete') for (const [key, guarding] of guards) if (guarding === scope) guards.delete(key);
     if (!isJudged) return;
     if (report.status === 'stale' && commit === scope.branch.tip) throw new Violation('tip-stale', `${describe(actor, scope)} calls the branch's tip stale`);
-    if (report.status === 'complete') green(result, scope);
+    if (report.status === 'complete') green(result, scope, applied);
   }
 
   const leftovers = (): string[] => [...live].filter(([key, { id }]) => !foreign.has(id) && !spared.has(key.replace(/ \(\w+\)$/, ''))).map(([key]) => key);

@@ -20,7 +20,7 @@ const maxApprovalRounds = 6;
 export async function playHistory({ released, steps }: History, open: OpenHost): Promise<Outcome> {
   const repositories = repositoryNames.filter((name) => steps.some((step) => step.repository === name)).map((name) => createRepository(name, released));
   const trace: string[] = [];
-  /** The latest result of each plan in each scope, and the open approval requests by run. */
+  /** The latest result of each plan in each scope, oldest first, and the open approval requests by run. */
   const latest = new Map<string, Result>();
   const requests = new Map<string, Result>();
   let violation: Violation | undefined;
@@ -53,7 +53,10 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
       if (!violation) trace.push(`  ${where}: ${actor.does} ${report.status} ${[...new Set(problems)].join(' ')}`);
       if (report.status === 'awaiting') requests.set(actor.run, result);
       else requests.delete(actor.run);
-      if (report.status !== 'superseded') latest.set(where, result);
+      if (report.status !== 'superseded') {
+        latest.delete(where);
+        latest.set(where, result);
+      }
       judged(() => oracle.reported(result));
     },
     refused: ({ code, message }) =>
@@ -113,7 +116,7 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
       const result = choose([...latest.values()].filter(({ actor, report }) => actor.does === 'apply' && report.status === 'complete'));
       return result && command(result.actor.repository, branchOfResult(result), ['undo', result.report.run]);
     }
-    const suggestion = choose(suggestionsOf([...latest.values()]));
+    const suggestion = choose(suggestionsOf([...latest.values()].reverse()));
     return suggestion && follow(suggestion);
   }
 
@@ -165,6 +168,17 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
         if (repository.main.tip.tree.some(({ name }) => name === plan)) continue;
         await perform(repository, { command: ['destroy'], branch: branchOfResult(result), environment, plan });
         await deliver(undefined);
+      }
+    },
+    // One root with `prevent_destroy` stops a protected destroy of all lines.
+    async function forgetGuardedRoots() {
+      for (const result of [...latest.values()]) {
+        const { repository, environment, plan } = result.actor;
+        const guarded = result.report.lines.filter(({ problem }) => problem?.code === 'TOOL_FAILED').map(({ id }) => ['forget', id]);
+        for (const words of result.actor.does === 'destroy' && guarded.length > 0 ? [...guarded, ['destroy']] : []) {
+          await perform(repository, { command: words, branch: branchOfResult(result), environment, plan });
+          await deliver(undefined);
+        }
       }
     },
   ];

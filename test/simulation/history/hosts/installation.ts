@@ -194,7 +194,8 @@ export async function openInstallation(repositories: readonly Repository[], watc
     reported.set(run.id, body);
     const report = JSON.parse(body) as RunReport;
     const flags = { sim: false, local: false, stateDir: '.lockkeeper', stack: 'lockkeeper', plan: run.plan.path };
-    const text = (): string => runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 });
+    let printed: string | undefined;
+    const text = (): string => (printed ??= runResult(report, flags).text({ paint: painter(false), colour: false, width: 1000 }));
     watcher.reported({ actor: actorOf(run), commit: commits.get(run.commit), report, text });
   }
 

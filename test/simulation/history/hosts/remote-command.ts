@@ -43,9 +43,20 @@ export async function sendCommandLine(installation: Installation, checkout: Chec
       send({ ...source, path: run.plan.path, environment: run.environment, branch: run.branch, commit: run.commit, ...action, again: run.id }),
   };
   const backend: Partial<Backend> = {
+    plansInScope: async () => [],
     write: (_purpose, use) => use(writer as Writer),
-    run: ({ intent, options, lineCommand, plan, env = 'preview', pr }: StartRequest) =>
-      send({ ...source, intent, path: plan, environment: env, ...(pr && { pullRequest: pr }), ...options, ...(lineCommand && { said: lineCommand }) }),
+    run: ({ intent, options, lineCommand, plan, env = 'preview', pr, to, as }: StartRequest) =>
+      send({
+        ...source,
+        intent,
+        path: plan,
+        environment: env,
+        ...(pr && { pullRequest: pr }),
+        ...(to && { to }),
+        ...(as && { as }),
+        ...options,
+        ...(lineCommand && { said: lineCommand }),
+      }),
   };
   const handler = (await commandTable[parsed.invocation.command as CommandName].load()) as unknown as (
     input: Invocation,

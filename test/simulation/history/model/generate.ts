@@ -17,7 +17,7 @@ export interface Profile {
   readonly kinds: readonly (readonly LineKindName[])[];
   /** The most steps. */
   readonly length: number;
-  /** Moves and edits to leave out. */
+  /** Moves, edits and kinds of line to leave out. */
   readonly without?: readonly string[];
 }
 
@@ -25,7 +25,7 @@ export function generateHistory(seed: number, { kinds: choices, length, without 
   const random = randomOf(seed);
   const released = random.one([['production'], ['production'], ['production'], ['staging'], ['staging', 'production']]);
   const repositories = repositoryNames.slice(0, random.chance(0.25) ? 2 : 1).map((name) => createRepository(name, released));
-  const kinds = random.one(choices);
+  const kinds = random.one(choices.filter((list) => !list.some((kind) => without.includes(kind))));
   const disorder = random.one([0, 0.3, 0.7]);
   const allowed = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
     (Object.keys(table) as Name[]).filter((name) => !without.includes(name));
@@ -47,6 +47,7 @@ export function generateHistory(seed: number, { kinds: choices, length, without 
     if (performStep(repository, step).length === 0) continue;
     steps.push(step);
     left -= 1;
+    if (!without.includes('advice') && random.chance(0.4)) steps.push({ move: 'advice', repository: repository.name, branch: 'main', pick: random.below(4) });
   }
   return { released, steps };
 }

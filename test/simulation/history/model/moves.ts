@@ -103,7 +103,7 @@ export const moves: Readonly<Record<MoveName, Move>> = {
   recreate: { weight: 1, on: live, perform: command((line) => (line === undefined ? undefined : ['recreate', line])) },
   forget: { weight: 0.5, on: live, perform: command((line) => (line === undefined ? undefined : ['forget', line])) },
   /** Runs a command that a message suggested. */
-  advice: byPlayer(8, 'advice'),
+  advice: byPlayer(2, 'advice'),
   approve: byPlayer(1, 'approve'),
   reject: byPlayer(0.3, 'reject'),
   undo: byPlayer(0.7, 'undo'),
