@@ -26,7 +26,10 @@ export async function spareLiveResources(ports: Pick<Ports, 'registry' | 'table'
   const isLive: EntryFilter = (entry) => promotions.some((promotion) => isPromotedSince(promotion, entry));
   const kept = line.entries
     .filter((entry) => removes(entry) && isLive(entry))
-    .map(({ label, run: id }) => `${label} (the promoted deployment may use it; promote the rebuild, then run \`lockkeeper undo ${id.slice(0, 12)}\`)`);
+    .map(
+      ({ label, run: id }) =>
+        `${label} (the promoted deployment may use it; promote the rebuild, then run \`lockkeeper undo ${id.slice(0, 12)}\` to remove it)`,
+    );
   return { removes: (entry) => removes(entry) && !isLive(entry), kept };
 }
 

@@ -48,6 +48,8 @@ export function danglingValues({ options: { undo, restore } }: Run, ledger: read
     .flatMap(({ entries }) => entries)
     .flatMap(({ label, previous }) => {
       const source = previous?.run === undo ? previous.sources.find((line) => removed.includes(line)) : undefined;
-      return source === undefined ? [] : `${label} (still points at removed line ${source}; \`lockkeeper undo ${undo.slice(0, 12)} --restore\` restores it)`;
+      return source === undefined
+        ? []
+        : `${label} (still points at removed line ${source}; \`lockkeeper undo ${undo.slice(0, 12)} --restore\` restores it and removes what that run created)`;
     });
 }

@@ -100,7 +100,7 @@ function record(job: RestoreContext, entry: Entry, { before, recorded, sealed, r
 async function failed({ ports, scope, ledger }: RestoreContext, entry: Entry, error: unknown): Promise<RestoreResult> {
   if (!(error instanceof LockkeeperError) || isRetryableError(error)) throw error;
   const message = `${entry.label} could not be restored: ${error.message}`;
-  const hint = `Fix the cause, then run \`lockkeeper undo ${entry.updatedBy?.slice(0, 12)} --restore\`.`;
+  const hint = `Fix the cause, then run \`lockkeeper undo ${entry.updatedBy?.slice(0, 12)} --restore\` to restore the values and remove what the run created.`;
   // The intent may have been saved.
   const current = (await readLedgerLine(ports.table, scope, ledger.line)) ?? ledger;
   return { ledger: current, notRestored: [`${entry.label} (${error.code})`], problem: { ...error.problem, message, hint } };

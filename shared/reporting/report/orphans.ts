@@ -36,7 +36,8 @@ export function findOrphans(ports: Pick<Ports, 'registry'>, run: Run, ledger: re
     unfinished ??= unfinishedLines(ports, run, lines);
     const unwanted = new Set(line.entries.filter((entry) => undeclared.has(identityHash(entry)) && !isAwaited(entry)).map(identityHash));
     const next = line.entries.flatMap((entry) => (unwanted.has(identityHash(entry)) ? orphaned(entry) : [entry]));
-    drift.push(...next.filter((entry) => entry.orphan).map((entry) => orphanDrift(line, entry)));
+    const recorded = new Set(line.entries.filter((entry) => entry.orphan).map(identityHash));
+    drift.push(...next.filter((entry) => entry.orphan).map((entry) => orphanDrift(line, entry, recorded.has(identityHash(entry)))));
     if (JSON.stringify(next) !== JSON.stringify(line.entries)) entries.set(line.line, next);
   }
   return { entries, drift };
@@ -66,7 +67,8 @@ export const orphaned = (entry: Entry): Entry[] => ((entry.createdBy === 'adopte
 
 const isFinal = (entry: Entry): boolean => isOneTimeEntry(entry) && entry.manual?.undo === undefined && entry.action?.undo === undefined;
 
-export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry): DriftItem {
+/** @param isRecorded whether an apply has recorded the orphan. Until then, a prune refuses it. */
+export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry, isRecorded = true): DriftItem {
   const resource = { key: entry.key, label: entry.label, ...(entry.id === undefined ? {} : { id: entry.id }) };
   return {
     kind: 'orphan',
@@ -74,6 +76,6 @@ export function orphanDrift(line: Pick<LedgerLine, 'line'>, entry: Entry): Drift
     op: entry.op,
     line: line.line,
     resource,
-    message: `${entry.label} is no longer in the plan. Run \`lockkeeper prune ${shellQuote(line.line)}\` to remove it.`,
+    message: `${entry.label} is no longer in the plan. ${isRecorded ? 'Run' : 'After the apply, run'} \`lockkeeper prune ${shellQuote(line.line)}\` to remove it.`,
   };
 }
