@@ -20,7 +20,7 @@ import { isReplaced, pendingReplacement, removeReplaced } from '../inspect/repla
 import { rotationNote } from '../inspect/rotation.ts';
 import { sharingNotes } from '../inspect/shared-use.ts';
 import { withheldIds } from '../values/secret-in-identity.ts';
-import { onceOutputFields, withHeldOutputs } from '../values/stored-once.ts';
+import { onceOutputFields } from '../values/stored-once.ts';
 import { inheritEntry } from './inherit.ts';
 import { dropIntent } from './intents.ts';
 import { hasOutdatedSettings } from './outdated-settings.ts';
@@ -214,7 +214,7 @@ async function writeAndRecord(
   const changes = writes.map((resource) => resource.change);
   let applied: Applied;
   try {
-    applied = withHeldOutputs(job, writes, await job.op.apply(job.params, inspection.reading, changes, job.call));
+    applied = await job.op.apply(job.params, inspection.reading, changes, job.call);
   } catch (error) {
     if (!(error instanceof LockkeeperError)) throw error;
     const replacedLabels = labelsBeingReplaced(job, writes);
@@ -224,7 +224,6 @@ async function writeAndRecord(
       ? { ...outcome, notes: deletedNote(replacedLabels) }
       : outcome;
   }
-  if (!applied.done && applied.created) await holdOnceOutputs(begun, applied.created);
   if (!applied.done) return { outcome: 'later', cause: 'provisioning', seconds: applied.seconds, why: applied.why };
   registerOutputs(job, applied.outputs);
   await record(begun, inspection, applied, ownedElsewhere);
@@ -235,13 +234,6 @@ async function writeAndRecord(
     warnings: inspection.reading.warnings,
     notes: { ...notesOf(job, writes, applied), ...rotationNote(job.ports, writes), ...withheldIds(job.ports, applied.resources) },
   };
-}
-
-/** Stores one-time outputs with the intent of a create that is still being provisioned, since no later response has them. */
-async function holdOnceOutputs(job: ApplyContext, created: NonNullable<Extract<Applied, { done: false }>['created']>): Promise<void> {
-  const intent = job.ledger.entries.find(({ key, createdBy }) => key === created.key && createdBy === 'intent');
-  const fields = intent && onceOutputFields(job, intent, created);
-  if (intent && fields?.onceOutputs) await saveEntries(job, [{ ...intent, ...fields }]);
 }
 
 /** Labels of the resources that this run deleted in order to recreate them. */

@@ -214,8 +214,7 @@ function onceFields(
   createdBy: Entry['createdBy'],
 ): Pick<Entry, 'onceFingerprints' | 'onceOutputs' | 'onceInputs' | 'onceValues' | 'replaces'> {
   const inputs = onceInputs(job);
-  const isSameResource = createdBy === before?.createdBy || (before?.createdBy === 'intent' && createdBy === 'lockkeeper');
-  const { onceFingerprints: given, onceOutputs } = (isSameResource && before) || {};
+  const { onceFingerprints: given, onceOutputs } = (createdBy === before?.createdBy && before) || {};
   const replaces = before?.replaces?.run === job.run.id ? before.replaces : undefined;
   const values = inputs ? onceValues(job, before) : [];
   const written = { ...(inputs ? { onceInputs: inputs } : {}), ...(values.length > 0 ? { onceValues: values } : {}) };

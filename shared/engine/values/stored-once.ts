@@ -5,7 +5,7 @@
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import { declaredOutputs } from '../../model/op/declared-outputs.ts';
-import type { Applied, Outputs } from '../../model/op/resource.ts';
+import type { Outputs } from '../../model/op/resource.ts';
 import { hashOfValue } from '../../model/op/value.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
@@ -39,13 +39,6 @@ export function onceOutputFields(job: Producer, identity: Identity, { id, output
   if (Object.keys(once).length === 0) return {};
   const sealed = encrypt(job.ports.keys.sealing, JSON.stringify({ id, outputs: once }), onceOutputsContext(identity));
   return { onceFingerprints: fingerprintOnceOutputs(job, once), onceOutputs: { sealed, environment: job.run.environment } };
-}
-
-/** Adds the outputs that an intent has held while its create was polled. */
-export function withHeldOutputs(job: Producer, writes: readonly EvaluatedResource[], applied: Applied): Applied {
-  if (!applied.done) return applied;
-  const held = writes.map((resource) => outputsOf(job, { ...resource, live: applied.resources.find(({ key }) => key === resource.change.key) }));
-  return { ...applied, outputs: Object.assign({}, ...held, applied.outputs) };
 }
 
 export const holdsOnceOutputs = ({ ports }: Pick<Producer, 'ports'>, { onceOutputs }: Entry): boolean =>
@@ -85,5 +78,5 @@ export function hasLostOnceOutputs(job: Producer, resource: EvaluatedResource): 
   const isOurCreate = verdict.do === 'own' || (verdict.do === 'update' && !verdict.adopts && !verdict.pointer);
   if (!isOurCreate || standing.entry?.createdBy !== 'intent' || standing.entry.run !== job.run.id) return false;
   if (job.line.spec.dependants.length === 0 || (job.line as Partial<RunLine>).pollingSince !== undefined) return false;
-  return onceNames(job).length > 0 && outputsOf(job, resource) === undefined;
+  return onceNames(job).length > 0;
 }

@@ -94,13 +94,7 @@ export type Applied =
       readonly outputs: Outputs;
       readonly notes?: Readonly<Record<string, string>>;
     }
-  | {
-      readonly done: false;
-      readonly seconds: number;
-      readonly why: string;
-      /** What a create that is not ready yet returned. Its once-only outputs are stored, since no later response has them. */
-      readonly created?: { readonly key: string; readonly id: string; readonly outputs: Outputs };
-    };
+  | { readonly done: false; readonly seconds: number; readonly why: string };
 
 /**
  * A resource's value before it was overwritten, in a form that the op can restore. Encrypted in the ledger and never displayed. `secret` is
