@@ -13,6 +13,7 @@ import { dropClaim } from '../../store/lease/claim.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
+import { pruneFilter } from '../../store/runs/undo.ts';
 import type { LedgerContext } from '../apply/intents.ts';
 import { replaceEntry } from '../apply/intents.ts';
 import { asAdopted, releaseHold } from '../remove/release.ts';
@@ -24,7 +25,7 @@ const actionFor = ({ options }: Run): 'forget' | 'move' => (options.moveTo ? 'mo
 
 export async function planLedgerOnly(ports: WorkerPorts, run: Run, line: RunLine): Promise<JobOutcome> {
   if (run.stopping) return { result: { ...emptyResult, status: 'skipped' } };
-  const entries = (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries ?? [];
+  const entries = (await readLedgerLine(ports.table, runScope(run), line.spec.id))?.entries.filter(pruneFilter(run)) ?? [];
   const { moveTo } = run.options;
   const target = moveTo && `line ${moveTo.line ?? line.spec.id} of plan ${moveTo.plan.name}`;
   const as = actionFor(run);
@@ -45,11 +46,11 @@ export async function applyLedgerOnly(ports: WorkerPorts, run: Run, line: RunLin
     return { result: { ...emptyResult, status: 'destroy_failed', problem: { code: 'LINE_TOO_LARGE', message, hint: 'Choose another line with --as.' } } };
   }
   const guard = deadline(ports.clock, line.until, lease.tenure.deadline);
-  for (const entry of ledger.entries) {
+  for (const entry of ledger.entries.filter(pruneFilter(run))) {
     guard.beforeWrite(2 * ports.timing.storeTimeout);
     ledger = await forgetEntry({ ports, run, scope, tenure: lease.tenure, ledger }, entry);
   }
-  await endAcceptance(ports, scope, run.id, line.spec.id);
+  if (ledger.entries.length === 0) await endAcceptance(ports, scope, run.id, line.spec.id);
   return { result: { ...emptyResult, status: 'destroyed', kept: previousUndoOutcome({ run, ledger }).kept } };
 }
 

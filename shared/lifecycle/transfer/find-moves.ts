@@ -59,7 +59,7 @@ export async function findMoves(search: MoveSearch): Promise<Move[]> {
   const { ports, run, plans, others } = search;
   const ledger = await readLedger(ports.table, runScope(run));
   const declared = isRemoval(run.intent) ? [] : await plans.declared(run.plan.name);
-  const held = new Set(ledger.flatMap(({ entries }) => entries.map(({ adapter, key }) => `${adapter} ${key}`)));
+  const held = new Set(ledger.flatMap(({ entries }) => entries.filter(({ use }) => !use).map(({ adapter, key }) => `${adapter} ${key}`)));
   const recorded = new Set(ledger.filter(({ entries }) => entries.length > 0).map(({ line }) => line));
   const isIncomplete =
     declared !== 'unreadable' && declared.some(({ line, adapter, keys }) => !recorded.has(line) || keys.some((key) => !held.has(`${adapter} ${key}`)));

@@ -61,6 +61,8 @@ export interface RunOptions {
   readonly only?: string;
   /** Prune only: stop managing the resources of line `only`, or of every line, and leave them at the provider. */
   readonly forget?: true;
+  /** With `forget`: only the orphans. */
+  readonly orphans?: true;
   /** Prune only: transfer the resources of line `only`, or of every line, to another plan. `line` is the line's id there, if it differs. */
   readonly moveTo?: { readonly plan: PlanSource; readonly line?: string };
   /** Local runs only: every plan of the policy, as found in the working tree. One without `object` has no file. */

@@ -47,7 +47,7 @@ export async function undoRun(
 /** Selects orphans, everything for `forget` and `move` or, for an undo, the entries that the run created. Replacements from `--recreate` are kept, since the resource existed before that run. */
 export function pruneFilter({ options }: Pick<Run, 'options'>): (entry: Entry) => boolean {
   const { undo } = options;
-  if (keepsResources({ options })) return () => true;
+  if (keepsResources({ options }) && !options.orphans) return () => true;
   if (undo === undefined) return isOrphan;
   return (entry) => entry.run === undo && entry.createdBy !== 'adopted' && entry.replaces?.run !== undo && !isOneTimeEntry(entry);
 }

@@ -43,7 +43,8 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
   if (await endIfFrozen(ports, initial)) return;
-  const missing = wanted.length === 0 && only !== undefined ? (keepsResources(initial) ? notRecorded : noOrphans)(only, ledger) : undefined;
+  const missing =
+    wanted.length === 0 && only !== undefined ? (keepsResources(initial) && !initial.options.orphans ? notRecorded : noOrphans)(only, ledger) : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);
   if (problem) return closeEarly(ports, initial, 'failed', problem.message, problem);
   const run = await setRunKind(ports, initial, 'prune', held.tookOver);
