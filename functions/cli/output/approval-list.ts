@@ -35,9 +35,9 @@ export const toListedApproval = ({ digest, expiresAt, run }: PendingApproval, fr
   ...(frozen ? { frozen } : {}),
 });
 
-/** An undo is stored as a prune, but is shown to users as an undo. */
+/** An undo, forget or move is stored as a prune, but is shown to users under its own name. */
 export const runKindOf = ({ kind, intent, options }: Pick<Run, 'kind' | 'intent' | 'options'>): string =>
-  options.undo === undefined ? (kind ?? intent) : 'undo';
+  options.forget ? 'forget' : options.moveTo ? 'move' : options.undo === undefined ? (kind ?? intent) : 'undo';
 
 function approvalsOf({ question, approvals, required = 1 }: PendingApproval['run']): Pick<ListedApproval, 'approvals' | 'approved'> {
   const given = approvals && approvals.q === question?.q ? { by: approvals.by, required: approvals.required } : { by: [], required };

@@ -15,7 +15,7 @@ import {
 } from '../text/approval-text.ts';
 import { code, message, prose } from '../text/escape.ts';
 import { count, formatUtc } from '../text/labels.ts';
-import { removalOf } from '../text/outcome.ts';
+import { effectOf, removalOf } from '../text/outcome.ts';
 import { type PlannedChange, plannedChanges } from '../text/planned-changes.ts';
 import { placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import type { Block } from '../text/shorten.ts';
@@ -37,7 +37,7 @@ export function approvalSection(report: ShownReport, on: GitHubChannel): Block {
         ...(approved === undefined ? [] : [`- Approved so far: ${prose(approved)}`]),
         ...changedValueTexts(request).map((text) => `- Changed since plan ${code(shortDigest(request.earlier?.digest ?? ''))}: ${prose(text)}`),
         `- ${request.channels ? channelInstructions(request.channels, shortDigest(request.digest), report.stack) : approvalInstructions(shortDigest(request.digest), on, report.stack)}`,
-        `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${removalOf(report) ? 'deleted' : 'applied'}`,
+        `- Expires ${formatUtc(request.expiresAt)}. Without approval, the run ends and nothing more is ${effectOf(report)}`,
         `- Approvers: ${prose(approversText(request))}`,
         `- Plan ${code(shortDigest(request.digest))}, full digest ${code(request.digest)}`,
       ]

@@ -13,7 +13,7 @@ import {
 } from '../text/approval-text.ts';
 import { plain } from '../text/escape.ts';
 import { count } from '../text/labels.ts';
-import { removalOf } from '../text/outcome.ts';
+import { effectOf, removalOf } from '../text/outcome.ts';
 import type { PlannedChange } from '../text/planned-changes.ts';
 import { isDestructive, plannedChanges } from '../text/planned-changes.ts';
 import { qualifyCommands } from '../text/qualify-commands.ts';
@@ -121,8 +121,8 @@ function approvalStatus(report: RunReport): string {
   if (!question) return 'The approval request is no longer available. See the check run.';
   const { required = 1, approvedBy = [], expiresAt } = question;
   const by = approvedBy.length === 0 ? '' : ` (${mrkdwn(approvedBy.join(', '), 200)})`;
-  const done = removalOf(report) ? 'deleted' : 'applied';
-  const stays = (report.stops?.length ?? 0) === 0 ? `nothing is ${done}` : removalOf(report) ? 'nothing more is deleted' : 'applied changes remain';
+  const done = effectOf(report);
+  const stays = (report.stops?.length ?? 0) === 0 ? `nothing is ${done}` : removalOf(report) ? `nothing more is ${done}` : 'applied changes remain';
   const until = `Expires ${slackDate(Date.parse(expiresAt))}. Without approval, the run ends and ${stays}.`;
   return `*${approvedBy.length} of ${required}* approved${by}. ${until} Approvers: ${mrkdwn(approversText(question), 300)}.`;
 }

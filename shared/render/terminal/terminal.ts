@@ -18,7 +18,7 @@ import {
   undoCommand,
 } from '../text/labels.ts';
 import { instructionLines } from '../text/manual-steps.ts';
-import { acceptsConfirmation, everyProblem, isProblemOf, outcomeOf } from '../text/outcome.ts';
+import { acceptsConfirmation, everyProblem, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
 import { sideText } from '../text/side.ts';
 import { valuesHint } from '../text/values-hint.ts';
 import { wrap } from '../text/wrap.ts';
@@ -43,7 +43,7 @@ export function renderTerminal(
   const widest = Math.min(40, Math.max(0, ...report.lines.map((line) => plain(line.id).length)));
   const text = [
     ...wrap(
-      `Lockkeeper ${report.undoes === undefined ? `${report.kind} of ${plain(report.plan.path)}` : `undo of run ${report.undoes.slice(0, 12)}`} in ${plain(report.environment)}, scope ${plain(report.scope)}, commit ${plain(report.commit.slice(0, 7))}`,
+      `Lockkeeper ${report.undoes === undefined ? `${removalOf(report)?.toLowerCase() ?? report.kind} of ${plain(report.plan.path)}` : `undo of run ${report.undoes.slice(0, 12)}`} in ${plain(report.environment)}, scope ${plain(report.scope)}, commit ${plain(report.commit.slice(0, 7))}`,
       '  ',
       columns,
     ),

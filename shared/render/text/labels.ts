@@ -42,8 +42,9 @@ const plannedStatuses: ReadonlySet<LineStatus> = new Set(['create', 'update', 'd
 const unsuccessfulStatuses: ReadonlySet<RunStatus> = new Set(['failed', 'rejected', 'expired', 'cancelled', 'superseded', 'stale', 'fenced-out']);
 
 /** A line's display status. Distinguishes forgotten from removed, applied in an earlier round from unchanged, and planned but never applied from applied. */
-export function lineStyle(line: LineReport, run?: Pick<RunReport, 'kind' | 'status' | 'restores'>): StatusStyle {
+export function lineStyle(line: LineReport, run?: Pick<RunReport, 'kind' | 'status' | 'restores' | 'movesTo'>): StatusStyle {
   const style = statusStyles[line.status];
+  if (line.status === 'destroyed' && run?.movesTo !== undefined) return { ...style, glyph: '➡️', symbol: '~', word: 'moved' };
   if (line.status === 'destroyed' && line.notes?.['restored'] !== undefined) return { ...statusStyles.rolled_back, symbol: '~', word: 'restored' };
   if (line.status === 'destroyed' && !deletedResources(line) && run?.restores) return statusStyles.unchanged;
   if (line.status === 'destroyed' && !deletedResources(line)) return { ...style, glyph: '▫️', word: 'forgotten' };

@@ -50,11 +50,17 @@ export const failedLines = (report: RunReport): readonly LineReport[] =>
 export const isProblemOf = ({ problem }: LineReport, { code, message }: Problem): boolean => problem?.code === code && problem.message === message;
 
 /** The label for a run that removes resources, or undefined for other runs. */
-export function removalOf({ kind, undoes }: Pick<RunReport, 'kind' | 'undoes'>): 'Undo' | 'Destroy' | 'Prune' | undefined {
+export function removalOf(report: Pick<RunReport, 'kind' | 'undoes' | 'forgets' | 'movesTo'>): 'Undo' | 'Destroy' | 'Prune' | 'Forget' | 'Move' | undefined {
+  const { kind, undoes, forgets, movesTo } = report;
+  if (forgets || movesTo !== undefined) return forgets ? 'Forget' : 'Move';
   if (undoes !== undefined) return 'Undo';
   if (kind === 'destroy') return 'Destroy';
   return kind === 'prune' ? 'Prune' : undefined;
 }
+
+/** What the run does to resources, as in `nothing is deleted`. */
+export const effectOf = (report: RunReport): string =>
+  report.forgets ? 'forgotten' : report.movesTo !== undefined ? 'moved' : removalOf(report) ? 'deleted' : 'applied';
 
 const awaitingTitle = (report: RunReport): string => ofKind(report, 'Waiting for approval');
 
@@ -149,10 +155,17 @@ function restoreOutcome({ lines, notUndone }: RunReport): Outcome {
 
 function pruneOutcome(report: RunReport): Outcome {
   if (report.undoes !== undefined) return undoOutcome(report);
-  if (report.status === 'failed') return { glyph: '❌', title: `Prune failed${cause(report)}` };
+  if (report.status === 'failed') return { glyph: '❌', title: `${removalOf(report)} failed${cause(report)}` };
+  if (report.forgets || report.movesTo !== undefined) return handoverOutcome(report);
   const pruned = report.lines.filter(deletedResources).length;
   if (report.lines.length === 0 && report.drift.length > 0) return { glyph: '🔎', title: `Would remove ${count(report.drift.length, 'orphan')}` };
   return { glyph: '🗑️', title: pruned === 0 ? 'No orphans to remove' : `Orphans of ${count(pruned, 'line')} removed` };
+}
+
+function handoverOutcome(report: RunReport): Outcome {
+  const lines = tally(report, 'destroyed');
+  const where = report.movesTo === undefined ? '' : ` to plan ${plain(report.movesTo, 60)}`;
+  return { glyph: '✅', title: lines === 0 ? `Nothing ${effectOf(report)}` : `${count(lines, 'line')} ${effectOf(report)}${where}, nothing deleted` };
 }
 
 function recoverOutcome(report: RunReport): Outcome {

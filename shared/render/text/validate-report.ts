@@ -135,6 +135,8 @@ const report = z.looseObject({
   stops: z.array(stop).optional(),
   done: texts.optional(),
   undoes: text.optional(),
+  forgets: z.literal(true).optional(),
+  movesTo: text.optional(),
   restores: z.literal(true).optional(),
   tookOver: text.optional(),
   recovery: recovery.optional(),
