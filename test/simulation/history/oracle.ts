@@ -20,6 +20,7 @@ export type Rule =
   | 'provider-touched'
   | 'tip-stale'
   | 'advice-fails'
+  | 'credential-lost'
   | 'internal-error';
 
 export class Violation extends Error {
@@ -254,6 +255,11 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
     if (internal) throw new Violation('internal-error', `${describe(actor, scope)} failed: ${internal.message}`);
     if (report.status === 'awaiting') requests.set(actor.run, result);
     if (actor.does !== 'apply') return;
+    const revoked = changes.find(
+      (change) => change.actor.run === actor.run && change.deleted && change.by.declarers.get(change.key)?.has(actor.recreates[0] ?? ''),
+    );
+    if (revoked && report.lines.some(({ problem }) => problem?.code === 'OUTPUT_UNAVAILABLE'))
+      throw new Violation('credential-lost', `${describe(actor, scope)} replaced ${revoked.key}, then could not write the lines that need it`);
     const lines = commit?.tree.find(({ path }) => path === report.plan.path)?.lines ?? [];
     const applied = declaredBy(lines, placeOf(scope.repository, scope.branch, scope.environment));
     // An existing resource that already matches its line is adopted without a question.

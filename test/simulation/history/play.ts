@@ -1,6 +1,6 @@
 /** Plays a history on a host, then removes every scope. */
 import { type Random, randomOf } from '../interleaving/random.ts';
-import { flagOf, suggestionsIn } from './advice.ts';
+import { suggestionsIn } from '../../scenarios/advice/suggestions.ts';
 import type { Host, OpenHost, Result, Watcher } from './hosts/host.ts';
 import type { History } from './model/generate.ts';
 import { type Action, abandon, performStep, type Step } from './model/moves.ts';
@@ -16,6 +16,15 @@ export interface Outcome {
 
 /** A stack that waited for another needs a second approval, and so on. */
 const maxApprovalRounds = 6;
+
+/** `accept` and `absorb` are left out, because they change what a scope declares. */
+const followed = new Set(['adopt', 'apply', 'destroy', 'forget', 'move', 'prune', 'reconcile', 'recreate', 'retry']);
+
+/** The suggested commands that change something and have no `<placeholder>`. */
+const commandsIn = (text: string): string[][] =>
+  suggestionsIn(text).flatMap(({ command, argv }) => (followed.has(argv[0] ?? '') && /^lockkeeper [^<]*$/.test(command) ? [[...argv]] : []));
+
+const flagOf = (words: readonly string[], flag: string): string | undefined => (words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined);
 
 export async function playHistory({ released, steps }: History, open: OpenHost): Promise<Outcome> {
   const repositories = repositoryNames.filter((name) => steps.some((step) => step.repository === name)).map((name) => createRepository(name, released));
@@ -89,7 +98,7 @@ export async function playHistory({ released, steps }: History, open: OpenHost):
     isLive(branchOfResult(result)) ? result.actor.scope === scopeOf(branchOfResult(result)) && result.actor.does !== 'close' : result.actor.does !== 'apply';
 
   const suggestionsOf = (results: readonly Result[]): { result: Result; words: string[] }[] =>
-    results.filter(isCurrent).flatMap((result) => suggestionsIn(result.text()).map((words) => ({ result, words })));
+    results.filter(isCurrent).flatMap((result) => commandsIn(result.text()).map((words) => ({ result, words })));
 
   async function follow({ result, words }: { result: Result; words: string[] }): Promise<void> {
     const { repository } = result.actor;
