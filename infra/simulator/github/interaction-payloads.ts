@@ -94,7 +94,13 @@ export function commentPayload(scene: SimContext, repository: Repository, number
     closed_at: pull.closedAt === undefined ? null : iso(pull.closedAt),
     author_association: 'MEMBER',
     body: null,
-    pull_request: { url: `${api}/pulls/${number}`, html_url: html, diff_url: `${html}.diff`, patch_url: `${html}.patch`, merged_at: null },
+    pull_request: {
+      url: `${api}/pulls/${number}`,
+      html_url: html,
+      diff_url: `${html}.diff`,
+      patch_url: `${html}.patch`,
+      merged_at: pull.merged ? iso(pull.updatedAt) : null,
+    },
   };
   return { action: 'created', issue, comment, ...commonPayload(scene, repository, author) };
 }
