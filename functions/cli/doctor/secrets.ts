@@ -62,7 +62,7 @@ export function planSecretsFinding(names: readonly string[], prefix: string): Fi
     return environment && secret && deeper.length === 0 ? [{ environment, secret }] : [];
   });
   if (places.length === 0) {
-    const remedy = 'Run `lockkeeper secrets set` for each provider that your plans use. See docs/guides/deploy.md.';
+    const remedy = 'Run `lockkeeper secrets set <name>` for each provider that your plans use. See docs/guides/deploy.md.';
     return failure(check, `no provider credentials found under ${prefix}/<environment>/`, remedy);
   }
   const environments = Map.groupBy(places, ({ environment }) => environment);
