@@ -177,6 +177,16 @@ describe('after a rotation', () => {
     expect((await harness.release(7, 'two', [stackLine('net', { size: 'large' })])).outcome).toBe('complete');
   });
 
+  it('a value that the plan now keeps does not block the retirement', async () => {
+    await harness.release(7, 'one', [{ id: 'a', things: { x: '1' } }]);
+    const kept = [{ id: 'a', things: { x: { keep: true } } }];
+    await harness.release(7, 'two', kept);
+    await rotateKeys(store);
+    await harness.release(7, 'three', kept);
+    expect(await retireKeys(store, false)).toBe(true);
+    expect((await harness.release(7, 'four', kept)).outcome).toBe('complete');
+  });
+
   it('that was interrupted between the two secrets, runs work and it can be repeated', async () => {
     await harness.release(7, 'one', lines());
     const failing: KeyStore = { ...store, write: (use, secret) => (use === 'sealing' ? Promise.reject(new Error('killed')) : store.write(use, secret)) };

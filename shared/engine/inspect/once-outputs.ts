@@ -40,9 +40,9 @@ function fingerprintInput(key: FingerprintKey, parts: readonly OncePart[]): Fing
   return fingerprint(key, sha256(JSON.stringify(pieces)));
 }
 
-const onceLeaves = (params: ResolvedParams): { ref: string; value: Extract<Value, { kind: 'known' | 'keep' }>; parts: readonly OncePart[] }[] =>
-  leaves(params).flatMap(({ value }) =>
-    (value.kind === 'known' || value.kind === 'keep') && value.once ? [{ ref: value.ref ?? '', value, parts: value.once }] : [],
+const onceLeaves = (params: ResolvedParams): { ref: string; path: string; value: Extract<Value, { kind: 'known' | 'keep' }>; parts: readonly OncePart[] }[] =>
+  leaves(params).flatMap(({ path, value }) =>
+    (value.kind === 'known' || value.kind === 'keep') && value.once ? [{ ref: value.ref ?? '', path, value, parts: value.once }] : [],
   );
 
 /** Fingerprints of the line's once-only inputs by reference; undefined if it has none. */
@@ -96,7 +96,7 @@ function mapLeaves(params: ResolvedParams, change: (value: Value) => Value): Res
   return Object.fromEntries(Object.entries(params).map(([name, node]) => [name, mapped(node)]));
 }
 
-type OnceInput = Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'parts'>;
+type OnceInput = Pick<ReturnType<typeof onceLeaves>[number], 'ref' | 'path' | 'parts'>;
 
 /**
  * Refuses a line that would need an unavailable once-only value: its fingerprint is unknown, or a resource that takes it is missing, has
@@ -136,14 +136,15 @@ function describeMismatch({ live, verdict, standing: { entry } }: EvaluatedResou
   return Object.values(entry.onceInputs ?? {}).some((one) => compareFingerprints(one, input) !== 'different') ? undefined : 'was written with another value';
 }
 
-/** Builds the OUTPUT_UNAVAILABLE problem. @param why explains the first input. */
+/** Builds the OUTPUT_UNAVAILABLE problem. @param why explains the input whose path it quotes, or else the first. */
 export async function onceOutputUnavailable(job: InspectContext, inputs: readonly OnceInput[], why: string): Promise<Problem> {
   const line = job.line.spec.id;
-  const ref = inputs[0]?.ref ?? '';
+  const explained = [inputs.find(({ path }) => why.includes(`\`${path}\``)) ?? inputs[0] ?? []].flat();
+  const ref = explained[0]?.ref ?? '';
   const producersOf = (some: readonly OnceInput[]): string[] => [
     ...new Set(some.flatMap(({ parts }) => parts.flatMap((part) => (typeof part === 'string' || part.available ? [] : splitReference(part.ref).line)))),
   ];
   const { hint, producers } = await recreateAdvice(job, producersOf(inputs));
-  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(inputs.slice(0, 1)), 'and')} was created: ${why.replace(/\.$/, '')}.`;
+  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(explained), 'and')} was created: ${why.replace(/\.$/, '')}.`;
   return { code: 'OUTPUT_UNAVAILABLE', message, hint, details: { line, reference: ref, producers } };
 }

@@ -3,6 +3,7 @@ import { isUnreadable, problemOf } from '../../errors/error.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Key, Table } from '../../ports/table.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
+import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { KeyUse } from '../../secrets/key-ring.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
@@ -20,17 +21,17 @@ export async function readKeyRecord(table: Table): Promise<(Readonly<Record<KeyU
 /** The keys without which these lines would lose a value, or could not detect drift. */
 export function keysNeededBy(ledger: readonly Pick<LedgerLine, 'entries'>[]): KeyIds {
   const entries = ledger.flatMap((line) => line.entries);
-  const fingerprints = entries.flatMap(({ fingerprint, foretells, wrote, copy, onceInputs = {} }) => [
-    fingerprint,
-    foretells,
-    wrote,
-    copy?.of,
-    ...Object.values(onceInputs),
-  ]);
+  const fingerprints = entries.flatMap(fingerprintsOf);
   return {
     fingerprint: [...new Set(fingerprints.flatMap((one) => one?.key ?? []))],
     sealing: [...new Set(entries.flatMap(ciphertextsOf).flatMap((sealed) => (sealed === undefined ? [] : (encryptionKeyIdOf(sealed) ?? []))))],
   };
+}
+
+/** Leaves out those of a written value that the plan may no longer supply, since no apply could renew them. */
+function fingerprintsOf({ fingerprint, foretells, wrote, copy, onceInputs, nowKept }: Entry): (Fingerprint | undefined)[] {
+  if (nowKept) return [];
+  return [fingerprint, foretells, copy?.of, ...(onceInputs ? Object.values(onceInputs) : [wrote])];
 }
 
 const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack }: Entry): (string | undefined)[] =>
