@@ -8,6 +8,7 @@ import { readPulumiStream } from '../../../shared/drift/readers/pulumi-stream.ts
 import { refreshArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
 import { type ExportedState, managedUrns } from '../../../shared/iac/pulumi/exported-state.ts';
 import type { DriverContext } from '../driver.ts';
+import { maskDrift } from '../mask-drift.ts';
 import { readerContext } from '../reader-context.ts';
 import { callFailed, pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
@@ -41,7 +42,7 @@ async function previewRefresh(job: DriverContext, args: readonly string[]): Prom
   const end = await pulumi(job, args, { environment: streamingEnvironment });
   if (end.end !== 'exited') throw callFailed(job, end, { what: 'pulumi refresh --preview-only', cause: 'plan-failed' });
   try {
-    return readPulumiStream(inputBytes(end.stdout), contextOf(job)).records;
+    return maskDrift(readPulumiStream(inputBytes(end.stdout), contextOf(job)).records, job.log.mask);
   } catch (thrown) {
     if (!(thrown instanceof UnreadableError)) throw thrown;
     job.log.append(`pulumi refresh --preview-only: ${thrown.says}`);

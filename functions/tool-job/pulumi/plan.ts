@@ -5,6 +5,7 @@ import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
 import { parseJson } from '../../../shared/drift/readers/parsing/parse-json.ts';
 import { UnreadableError } from '../../../shared/drift/readers/parsing/unreadable.ts';
 import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
+import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { valuesOfSteps } from '../../../shared/iac/pulumi/change.ts';
 import { destroyPreviewArgs, previewArgs, streamingEnvironment } from '../../../shared/iac/pulumi/commands.ts';
@@ -52,8 +53,14 @@ export async function preview(job: DriverContext, { refresh, save }: { readonly 
     const saved = savesNone ? {} : { file };
     const { key, id } = job.work.fingerprintKey;
     const display = { key: { id, key: Buffer.from(key, 'base64') }, show: job.work.show, mask: job.log.mask };
-    const found = buildPreview(output ?? parsePreviewOutput(Buffer.of()), display, saved.file === undefined ? undefined : readPlanFile(saved.file));
-    const diff = job.work.diff ? { diff: fullDiff(found.changes, valuesOfSteps(found.steps, output?.rootEnd), job.log.mask) } : {};
+    const plan = saved.file === undefined ? undefined : readPlanFile(saved.file);
+    const build = (): Preview => buildPreview(output ?? parsePreviewOutput(Buffer.of()), display, plan);
+    const first = build();
+    const values = valuesOfSteps(first.steps, output?.rootEnd);
+    const replaced = replacedSecrets(values.values(), job.log.mask);
+    job.log.addSecret(replaced);
+    const found = replaced.length === 0 ? first : build();
+    const diff = job.work.diff ? { diff: fullDiff(found.changes, values, job.log.mask) } : {};
     return { ...found, ...diff, ...saved };
   });
 }

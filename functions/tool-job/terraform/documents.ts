@@ -8,10 +8,12 @@ import { markState, objectsOfState } from '../../../shared/drift/readers/terrafo
 import { markPlan, readTerraformPlan } from '../../../shared/drift/readers/terraform-plan.ts';
 import { readTerraformState } from '../../../shared/drift/readers/terraform-state.ts';
 import { fullDiff } from '../../../shared/iac/diff/full-diff.ts';
+import { replacedSecrets } from '../../../shared/iac/diff/replaced-secrets.ts';
 import { changesOfPlan, valuesOfPlan } from '../../../shared/iac/terraform/changes.ts';
 import { UnsupportedPlanError } from '../../../shared/iac/values/unsupported-plan.ts';
 import type { StackChange, StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { DriverContext } from '../driver.ts';
+import { maskDrift } from '../mask-drift.ts';
 import { readerContext } from '../reader-context.ts';
 import { ToolFailed } from '../tool-failed.ts';
 
@@ -27,9 +29,11 @@ export function readPlan(bytes: Uint8Array, job: DriverContext): PlanDocument {
   return parseOrFail(() => {
     const json = parseJson(inputBytes(bytes));
     markPlan(rootNode(json), { mark: job.log.addSecret });
+    job.log.addSecret(replacedSecrets(valuesOfPlan(json).values(), job.log.mask));
     const { key, show } = readerContext(job);
     const engine = job.work.tool === 'tofu' ? 'tofu' : 'terraform';
-    return { json, changes: changesOfPlan(json, { key, show, mask: job.log.mask }), drift: readTerraformPlan(json, readerContext(job), { engine }).records };
+    const changes = changesOfPlan(json, { key, show, mask: job.log.mask });
+    return { json, changes, drift: maskDrift(readTerraformPlan(json, readerContext(job), { engine }).records, job.log.mask) };
   });
 }
 

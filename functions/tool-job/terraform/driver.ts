@@ -7,6 +7,7 @@ import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../dri
 import { ToolFailed } from '../tool-failed.ts';
 import { applyPlan } from './apply.ts';
 import { type Calls, terraformCalls } from './calls.ts';
+import { rejectIgnoredFiles } from './ignored-files.ts';
 import { createPlan } from './plan.ts';
 import { type PlanBundle, unpackBundle } from './plan-bundle.ts';
 import { restoreFiles } from './plan-files.ts';
@@ -31,7 +32,10 @@ export function terraformDriver(job: DriverContext): ToolDriver {
     calls = terraformCalls(job, version, file !== undefined && bundle === undefined ? join(job.folder, 'data') : '.terraform');
     if (file !== undefined && bundle) writeFileSync(file, bundle.plan);
     if (bundle?.lockFile) writeFileSync(lockFileOf(job), bundle.lockFile);
+    // The backend may be in such a file, so the root is checked before `init`, too.
+    rejectIgnoredFiles(job, version, calls.data);
     prepared = await withCachedProviders(job, calls, () => prepareRoot(job, calls));
+    rejectIgnoredFiles(job, version, calls.data);
     if (bundle) rejectChangedInputs(job, calls, bundle);
   }
 

@@ -1,17 +1,27 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { engineOutput, terragruntArgs, terragruntEnvironment, terragruntVersionIn, unitIn } from '../../../shared/iac/terraform/terragrunt.ts';
-import type { DriverContext, ToolDriver } from '../driver.ts';
+import type { DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import type { RunTool, ToolExit } from '../run-tool.ts';
 import { ToolFailed } from '../tool-failed.ts';
 import { validateVersion } from '../validate.ts';
 import { callFailed } from './call-result.ts';
 import { isSuccess } from './calls.ts';
 import { terraformDriver } from './driver.ts';
+import { removeMockOutputs } from './remove-mocks.ts';
 
 /** One Terragrunt unit: the Terraform driver, with every command sent through `terragrunt run`. */
 export function terragruntDriver(job: DriverContext): ToolDriver {
   let engine: ToolDriver;
+  let hadMocks = false;
+  const explain = (error: unknown): Promise<never> => Promise.reject(hadMocks ? withMocksNamed(error, job) : error);
+  async function prepare(approved?: PlanToApply): Promise<void> {
+    // A destroy writes no input, and may need mocks once its dependency is gone.
+    hadMocks = !job.work.destroys && removeMockOutputs(job.source);
+    engine = terraformDriver(await engineContext(job));
+    await engine.version();
+    await engine.prepare(approved);
+  }
   return {
     async version() {
       const end = await job.run({ program: 'terragrunt', args: ['--version'] });
@@ -19,14 +29,18 @@ export function terragruntDriver(job: DriverContext): ToolDriver {
       const found = terragruntVersionIn(end.stdout.toString('utf8'));
       return found === undefined && job.work.version === undefined ? 'unknown' : validateVersion(job, found);
     },
-    async prepare(approved) {
-      engine = terraformDriver(await engineContext(job));
-      await engine.version();
-      await engine.prepare(approved);
-    },
-    plan: (version) => engine.plan(version),
+    prepare: (approved) => prepare(approved).catch(explain),
+    plan: (version) => engine.plan(version).catch(explain),
     apply: (plan) => engine.apply(plan),
   };
+}
+
+/** Terragrunt's error for a removed mock value is that of any missing output. */
+function withMocksNamed(error: unknown, { work, log }: DriverContext): unknown {
+  const isMissing = /Unsupported attribute|Invalid index|No value for required variable|mock outputs provided/.test(log.text());
+  if (!(error instanceof ToolFailed) || !isMissing || error.message.includes('mock_outputs')) return error;
+  const why = `Lockkeeper never applies mock_outputs, so each output that ${work.root.path} reads must be in the state of its dependency.`;
+  return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
 }
 
 async function engineContext(job: DriverContext): Promise<DriverContext> {
@@ -67,7 +81,7 @@ function throughTerragrunt({ run, work, log }: DriverContext): RunTool {
       log.append(end.stderr);
       throw callFailed(end, 'init-failed', 'terragrunt run');
     }
-    // A saved plan would write the mock values to real resources.
+    // With its mocks removed, a dependency without outputs would leave inputs at their defaults.
     if (call.args[0] === 'plan' && !work.destroys && end.stderr.includes('mock outputs provided'))
       throw new ToolFailed({ cause: 'plan-failed', message: `The plan of ${work.root.path} uses mock_outputs of a dependency. ${applyFirst}` });
     return { ...end, stdout: engineOutput(call.args, end.stdout) };

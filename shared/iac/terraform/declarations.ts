@@ -57,7 +57,7 @@ function hclAttributes(text: string): Attribute[] {
   const attributes: Attribute[] = [];
   const blocks: string[][] = [];
   let line: string[] = [];
-  for (const token of tokensIn(text)) {
+  for (const { token } of tokensIn(text)) {
     const word = token.replace(/^"|"$/g, '');
     if (token === '{') blocks.push(line);
     else if (token === '}') blocks.pop();
@@ -69,7 +69,7 @@ function hclAttributes(text: string): Attribute[] {
 }
 
 /** Drops comments. A heredoc is one token, and so is a quoted string with all its interpolations. */
-function* tokensIn(text: string): Generator<string> {
+export function* tokensIn(text: string): Generator<{ readonly token: string; readonly at: number }> {
   const inCode = /(?:#|\/\/).*|\/\*[\s\S]*?\*\/|<<-?([\w-]+)\r?\n[\s\S]*?^[ \t]*\1[ \t]*$|[\w-]+|\S|\n/gm;
   const inString = /\\.|\$\$\{|%%\{|[$%]\{|"/g;
   const closers: string[] = [];
@@ -81,7 +81,7 @@ function* tokensIn(text: string): Generator<string> {
     at = pattern.lastIndex;
     if (closers.length === 0) start = match.index;
     trackNesting(closers, match[0]);
-    if (closers.length === 0 && !/^(?:#|\/[/*])/.test(match[0])) yield text.slice(start, at);
+    if (closers.length === 0 && !/^(?:#|\/[/*])/.test(match[0])) yield { token: text.slice(start, at), at: start };
   }
 }
 

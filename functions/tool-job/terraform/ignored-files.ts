@@ -1,0 +1,40 @@
+/** Terraform, and OpenTofu before 1.8, skip `.tofu` files without a word, so the resources in them look removed. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { z } from 'zod';
+import { parseEmbeddedJson } from '../../../shared/drift/format/sensitive-key.ts';
+import { isConfigurationFile } from '../../../shared/iac/terraform/declarations.ts';
+import { isAtLeast } from '../../../shared/iac/values/version.ts';
+import { optionalText } from '../../../shared/platform/terraform-files.ts';
+import type { DriverContext } from '../driver.ts';
+import { ToolFailed } from '../tool-failed.ts';
+
+const manifest = z.object({ Modules: z.array(z.object({ Dir: z.string() })) });
+const tofuSuffix = /\.tofu(\.json)?$/;
+
+/**
+ * Checks the root and, after `init`, every module that it calls.
+ * @param data the tool's data folder.
+ * @throws ToolFailed `source-unusable`
+ */
+export function rejectIgnoredFiles({ work, root }: Pick<DriverContext, 'work' | 'root'>, version: string, data: string): void {
+  if (work.tool === 'tofu' && isAtLeast(version, '1.8.0')) return;
+  const fetched = join(data, 'modules');
+  const modules = manifest.safeParse(parseEmbeddedJson(optionalText(join(fetched, 'modules.json')))).data?.Modules ?? [];
+  const folders = new Set([root, ...modules.map(({ Dir }) => resolve(root, Dir))]);
+  const [first, ...others] = [...folders].filter(existsSync).flatMap((folder) => tofuFilesIn(folder, folder.startsWith(`${fetched}/`)));
+  if (first === undefined) return;
+  const named = `${join(work.root.path, relative(root, first)).slice(0, 500)}${others.length === 0 ? '' : ` and ${others.length} more`}`;
+  const remedy = work.tool === 'tofu' ? 'Use OpenTofu 1.8 or later' : 'Use OpenTofu (`tool: tofu`, or `TG_TF_PATH: tofu` under Terragrunt)';
+  throw new ToolFailed({
+    cause: 'source-unusable',
+    message: `${work.tool} ${version} would ignore ${named}. ${remedy} or rename the file to .tf, and ${work.destroys ? 'apply that before you destroy' : 'run again'}.`,
+  });
+}
+
+/** A published module can support both tools with pairs such as `versions.tf` and `versions.tofu`, and its user cannot edit it. */
+function tofuFilesIn(folder: string, allowsPairs: boolean): string[] {
+  const names = readdirSync(folder).filter(isConfigurationFile);
+  const isPaired = (name: string): boolean => allowsPairs && names.includes(name.replace(tofuSuffix, '.tf$1'));
+  return names.filter((name) => tofuSuffix.test(name) && !isPaired(name)).map((name) => join(folder, name));
+}

@@ -1,0 +1,28 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { withoutMockOutputs } from '../../../shared/iac/terraform/mock-outputs.ts';
+
+/** Removes the mock outputs from the job's checkout, which covers includes and `read_terragrunt_config`. Returns whether there were any. */
+export function removeMockOutputs(source: string): boolean {
+  const files = filesIn(source);
+  const configurations = new Set(files.filter((file) => /\.hcl(?:\.json)?$/.test(file)));
+  let hasRemoved = false;
+  for (const file of configurations) {
+    const text = readFileSync(file, 'utf8');
+    for (const name of includedNames(text)) for (const other of files) if (basename(other) === name) configurations.add(other);
+    const next = text.includes('mock_outputs') ? withoutMockOutputs(file, text) : text;
+    if (next !== text) writeFileSync(file, next);
+    hasRemoved ||= next !== text;
+  }
+  return hasRemoved;
+}
+
+/** Does not follow links, which can form a loop. */
+const filesIn = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true }).flatMap((one) =>
+    one.isDirectory() ? filesIn(join(folder, one.name)) : one.isFile() ? [join(folder, one.name)] : [],
+  );
+
+/** Included files whose names do not end in `.hcl`. */
+const includedNames = (text: string): string[] =>
+  [...text.matchAll(/(?:\bpath\s*=|read_terragrunt_config\().*?["/]([\w.-]+)"/g)].map(([, name = '']) => name).filter((name) => !name.endsWith('.hcl'));
