@@ -1,3 +1,4 @@
+import type { StateFacts } from '../../shared/model/iac/state-facts.ts';
 import type { StackChange, StackOutput, StackPlan, StateVersion, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import type { DownloadCache } from './cache/download-cache.ts';
 import type { RunTool } from './run-tool.ts';
@@ -51,6 +52,10 @@ export interface ToolDriver {
    * @throws ToolFailed `init-failed`, `source-unusable`
    */
   prepare(approved?: PlanToApply): Promise<void>;
+  /** Reads the state's identity. Undefined if the state cannot be read; after an apply, also if it was not read back. */
+  readState(): Promise<StateFacts | undefined>;
+  /** Removes what `prepare` created in the backend, when the job ends without a plan. */
+  discard?(): Promise<void>;
   /**
    * Plans an apply, or a destroy if `work.destroys` is set, and saves the plan if the tool supports that.
    * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`

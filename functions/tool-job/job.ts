@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import type { SourceTree } from '../../shared/iac/checkout/tree.ts';
 import { decryptObject, sha256Of } from '../../shared/iac/jobs/encrypted-object.ts';
 import { unapprovedAddresses, unownedAddresses } from '../../shared/iac/values/compare-changes.ts';
+import type { StateFacts } from '../../shared/model/iac/state-facts.ts';
 import type { EncryptedObjectRef, StackPlan, Tool, ToolFailure, ToolOutcome, ToolWarning, ToolWork } from '../../shared/model/iac/tool-work.ts';
 import { openDownloadCache } from './cache/download-cache.ts';
 import type { CacheStore } from './cache/store.ts';
+import { checkState, rejectExistingDeletions, type SeeState } from './check-state.ts';
 import { checkFetchedModules, checkOut, withGapNamed } from './checkout/check-out.ts';
 import type { ApplyResult, DriverContext, DriverFactory, PlanToApply, ToolDriver } from './driver.ts';
 import { installTool } from './install/install.ts';
@@ -54,10 +56,14 @@ export interface JobRuntime {
 export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<ToolOutcome> {
   const log = createToolLog(work);
   const warnings: ToolWarning[] = [];
-  const warned = (): Pick<ToolOutcome, 'warnings'> => (warnings.length === 0 ? {} : { warnings });
+  let seen: StateFacts | undefined;
+  const noted = (): Pick<ToolOutcome, 'warnings' | 'seen'> => ({ ...(warnings.length === 0 ? {} : { warnings }), ...(seen && { seen }) });
+  const see: SeeState = (facts) => {
+    seen = facts;
+  };
   try {
-    const done = await prepareAndRun(work, runtime, log, (warning) => warnings.push(warning));
-    return { format: 1, words: log.text(), ...warned(), ...done };
+    const done = await prepareAndRun(work, runtime, log, (warning) => warnings.push(warning), see);
+    return { format: 1, words: log.text(), ...noted(), ...done };
   } catch (error) {
     const failed =
       error instanceof ToolFailed
@@ -65,7 +71,7 @@ export async function executeWork(work: ToolWork, runtime: JobRuntime): Promise<
         : new ToolFailed({ cause: causeOf(work), message: 'The tool job failed unexpectedly. See the tool output for details.' });
     if (!(error instanceof ToolFailed)) log.append(error instanceof Error ? (error.stack ?? error.message) : 'A value that is not an Error was thrown.');
     const diagnostics = failed.failure.diagnostics.map((one) => publicDiagnostic(one, work.root.path, log));
-    return { format: 1, words: log.text(), ...warned(), ...withoutSecrets(work, failed.failure), diagnostics };
+    return { format: 1, words: log.text(), ...noted(), ...withoutSecrets(work, failed.failure), diagnostics };
   } finally {
     runtime.folder.remove();
   }
@@ -81,7 +87,7 @@ const causeOf = (work: ToolWork): 'plan-failed' | 'apply-failed' => (work.do ===
 
 type WorkResult = { readonly did: 'planned'; readonly plan: StackPlan } | ({ readonly did: 'applied'; readonly plan?: StackPlan } & ApplyResult);
 
-async function prepareAndRun(work: ToolWork, runtime: JobRuntime, log: ToolLog, warn: DriverContext['warn']): Promise<WorkResult> {
+async function prepareAndRun(work: ToolWork, runtime: JobRuntime, log: ToolLog, warn: DriverContext['warn'], see: SeeState): Promise<WorkResult> {
   const { folder, began, ending, graceMs, sleep, fetchesTool, cacheStore, runs = createProcessRunner } = runtime;
   const [source, home, tmp, own] = ['source', 'home', 'tmp', 'own'].map((name) => join(folder.path, name)) as [string, string, string, string];
   for (const directory of [home, tmp, own]) mkdirSync(directory, { mode: 0o700 });
@@ -94,10 +100,10 @@ async function prepareAndRun(work: ToolWork, runtime: JobRuntime, log: ToolLog, 
   const run = runs({ cwd: root, environment, ending, graceMs, guard: folder.guard });
   const cache = cacheStore && work.cacheKey ? openDownloadCache({ store: cacheStore, key: work.cacheKey, staging: own, log, signal: ending }) : undefined;
   const job: DriverContext = { work, source, root, folder: own, machine: fetchesTool ? 'temporary' : 'persistent', began, log, warn, run, sleep, cache };
-  return runDriver(job, tree, home, approved).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, log.text())));
+  return runDriver(job, tree, home, approved, see).catch((error: unknown) => Promise.reject(withGapNamed(error, tree, log.text())));
 }
 
-async function runDriver(job: DriverContext, tree: SourceTree, home: string, approved: PlanToApply | undefined): Promise<WorkResult> {
+async function runDriver(job: DriverContext, tree: SourceTree, home: string, approved: PlanToApply | undefined, see: SeeState): Promise<WorkResult> {
   const { work, root, log, warn } = job;
   const driver = createDriver(job);
   const version = await driver.version();
@@ -106,12 +112,15 @@ async function runDriver(job: DriverContext, tree: SourceTree, home: string, app
   const prepare = (): Promise<void> => driver.prepare(approved);
   await (work.tool === 'pulumi' ? withCachedPackages({ ...job, home }, tree, prepare) : prepare());
   checkFetchedModules(tree, root, work);
-  if (approved !== undefined) return { did: 'applied', ...(await driver.apply(approved)) };
+  await checkState(work, driver, see);
+  const readBack = async (): Promise<void> => see(work.expects === undefined ? undefined : await driver.readState());
+  if (approved !== undefined) return { did: 'applied', ...(await driver.apply(approved).finally(readBack)) };
   const plan = await driver.plan(version);
   if (work.do === 'plan') return { did: 'planned', plan };
   rejectUnapprovedChanges(work, plan, log);
   rejectSecretAddresses(work, plan);
-  return { did: 'applied', plan, ...(await applyFreshPlan(driver, plan)) };
+  rejectExistingDeletions(work, plan);
+  return { did: 'applied', plan, ...(await applyFreshPlan(driver, plan).finally(readBack)) };
 }
 
 /** The job's `PATH`. A commit chooses only the version of a tool, never where it comes from. */

@@ -47,3 +47,9 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
 
   return { append, addSecret: (value) => masking.mark(value), text: maskedText, mask: (text) => masking.maskText(text) };
 }
+
+/** Tests a text for the secrets that the job was given. Unlike those that it learns from a plan, they are the same before and after an apply. */
+export function holdsInputSecret(work: Parameters<typeof createToolLog>[0]): (text: string) => boolean {
+  const { mask } = createToolLog(work);
+  return (text) => mask(text) !== text;
+}

@@ -9,7 +9,7 @@ import { readOutputs, update } from './apply.ts';
 import { liveDrift, recordedDrift } from './drift.ts';
 import { preview, type SavedPreview, savedPlan } from './plan.ts';
 import { prepare, versionOf } from './prepare.ts';
-import { exportState, withSecretsHidden } from './state.ts';
+import { exportState, readStateFacts, withSecretsHidden } from './state.ts';
 
 interface PreviewWithDrift {
   readonly planned: SavedPreview;
@@ -105,6 +105,7 @@ export function pulumiDriver(job: DriverContext): ToolDriver {
   return {
     version: () => versionOf(job),
     prepare: () => prepare(job),
+    readState: () => readStateFacts(job),
     plan: (version) => plan(version).catch(maskAndRethrow),
     apply: (approved) => apply(approved).catch(maskAndRethrow),
   };

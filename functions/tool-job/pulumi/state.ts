@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { inputBytes } from '../../../shared/drift/readers/parsing/input.ts';
 import type { Json } from '../../../shared/drift/readers/parsing/json.ts';
 import { rootNode } from '../../../shared/drift/readers/parsing/json-node.ts';
@@ -5,8 +6,12 @@ import { parseJson } from '../../../shared/drift/readers/parsing/parse-json.ts';
 import { markState } from '../../../shared/drift/readers/pulumi.ts';
 import { exportArgs } from '../../../shared/iac/pulumi/commands.ts';
 import { type ExportedState, parseExportedState } from '../../../shared/iac/pulumi/exported-state.ts';
+import { stateFactsOf, stateLocation } from '../../../shared/iac/pulumi/state-facts.ts';
+import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
+import { optionalText } from '../../../shared/platform/terraform-files.ts';
 import type { DriverContext } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
+import { holdsInputSecret } from '../tool-log.ts';
 import { pulumi } from './call.ts';
 import { stackOf } from './prepare.ts';
 
@@ -18,6 +23,12 @@ export async function exportState(job: DriverContext): Promise<ExportedState | u
   } catch {
     return undefined;
   }
+}
+
+export async function readStateFacts(job: DriverContext): Promise<StateFacts | undefined> {
+  const { work, root } = job;
+  const project = ['yaml', 'yml', 'json'].map((extension) => optionalText(join(root, `Pulumi.${extension}`))).join('\n');
+  return stateFactsOf(await exportDocument(job, false), stateLocation(project, stackOf(job), work.environment), holdsInputSecret(work));
 }
 
 async function exportDocument(job: DriverContext, secrets: boolean): Promise<Json | undefined> {

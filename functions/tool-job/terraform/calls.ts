@@ -22,6 +22,8 @@ export interface Calls {
   readonly stream: (args: readonly string[]) => Promise<StreamResult>;
   /** Returns the state's lineage and serial, or undefined if there is no state yet. @throws ToolFailed if the state cannot be read. */
   pullState(defaultCause: ToolFailureCause): Promise<StateVersion | undefined>;
+  /** The text of the state as last pulled. The first call pulls it, and the next `pullState` reuses that. @throws ToolFailed as `pullState` does. */
+  pulledText(): Promise<string | undefined>;
   /** Like `pullState`, but also runs after an abort and returns undefined on failure. */
   tryPullState(): Promise<StateVersion | undefined>;
   /**
@@ -40,19 +42,31 @@ export function terraformCalls(job: DriverContext, version: string, dataDir: str
   const varFiles = variableFiles(job);
   const call: Calls['call'] = (args, more = {}) =>
     run({ program, args: withEarlyVariables(args, varFiles, program, version), ...more, environment: { ...environment, ...more.environment } });
-  const markIn = (end: ToolExit): StateVersion | undefined => (isSuccess(end) ? parseStateVersion(end.stdout.toString('utf8')) : undefined);
+  let pulled: { readonly text: string | undefined; readonly isUnused?: true } | undefined;
+  async function pull(defaultCause: ToolFailureCause): Promise<string> {
+    const end = await call(statePullArgs);
+    if (end.end === 'exited' && end.exit !== 0) log.append(end.stderr);
+    if (!isSuccess(end)) throw callFailed(end, defaultCause, `${program} state pull`);
+    return end.stdout.toString('utf8');
+  }
+  function remember(text: string | undefined): StateVersion | undefined {
+    pulled = { text };
+    return parseStateVersion(text ?? '');
+  }
   return {
     data,
     call,
     shown: new Map(),
     stream: (args) => collectEvents((lines) => run({ program, args, environment, lines }), log),
-    async pullState(defaultCause) {
-      const end = await call(statePullArgs);
-      if (end.end === 'exited' && end.exit !== 0) log.append(end.stderr);
-      if (!isSuccess(end)) throw callFailed(end, defaultCause, `${program} state pull`);
-      return markIn(end);
+    pullState: async (defaultCause) => remember(pulled?.isUnused ? pulled.text : await pull(defaultCause)),
+    async pulledText() {
+      pulled ??= { text: await pull('plan-failed'), isUnused: true };
+      return pulled.text;
     },
-    tryPullState: async () => markIn(await call(statePullArgs, { readsBack: true })),
+    async tryPullState() {
+      const end = await call(statePullArgs, { readsBack: true });
+      return remember(isSuccess(end) ? end.stdout.toString('utf8') : undefined);
+    },
     async showState(fellBackFrom) {
       const end = await call(showArgs(), { readsBack: true });
       try {

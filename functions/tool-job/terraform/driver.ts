@@ -1,10 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isHcp } from '../../../shared/iac/terraform/backend.ts';
+import { stateFactsOf, stateLocation } from '../../../shared/iac/terraform/state-facts.ts';
 import { unapprovedAddresses } from '../../../shared/iac/values/compare-changes.ts';
+import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import type { StackPlan } from '../../../shared/model/iac/tool-work.ts';
 import type { ApplyResult, DriverContext, PlanToApply, ToolDriver } from '../driver.ts';
 import { ToolFailed } from '../tool-failed.ts';
+import { holdsInputSecret } from '../tool-log.ts';
 import { applyPlan } from './apply.ts';
 import { type Calls, terraformCalls } from './calls.ts';
 import { rejectIgnoredFiles } from './ignored-files.ts';
@@ -14,7 +17,7 @@ import { restoreFiles } from './plan-files.ts';
 import { detectVersion, type PreparedRoot, prepareRoot } from './prepare.ts';
 import { withCachedProviders } from './provider-cache.ts';
 import { lockFileOf, rejectChangedInputs, watchPlan } from './saved-plan.ts';
-import { deleteWorkspace } from './workspace.ts';
+import { deleteWorkspace, workspaceOf } from './workspace.ts';
 
 /** Terraform and OpenTofu, which take the same arguments and write the same documents. */
 export function terraformDriver(job: DriverContext): ToolDriver {
@@ -44,10 +47,20 @@ export function terraformDriver(job: DriverContext): ToolDriver {
     try {
       return await createPlan(job, calls, planFile, reported, save && ((bytes, json) => save(prepared.workspace === 'simulated' ? Buffer.of() : bytes, json)));
     } catch (error) {
-      // The ledger keeps no entry after a failed first plan, so no destroy would remove the workspace.
-      if (prepared.workspace === 'created') await removeWorkspace();
+      await discard();
       throw error;
     }
+  }
+
+  /** The ledger keeps no entry after a failed first plan, so no destroy would remove the workspace. */
+  async function discard(): Promise<void> {
+    if (prepared.workspace === 'created') await removeWorkspace();
+  }
+
+  async function readState(): Promise<StateFacts | undefined> {
+    const text = await calls.pulledText();
+    const location = stateLocation(prepared.backend, workspaceOf(job), work.environment);
+    return text === undefined ? undefined : stateFactsOf(text, location, holdsInputSecret(work));
   }
 
   /** A plan file is tied to its backend, so the preview of a new workspace is planned again there and must show the approved changes. */
@@ -77,6 +90,8 @@ export function terraformDriver(job: DriverContext): ToolDriver {
       return version;
     },
     prepare,
+    readState,
+    discard,
     plan,
     apply,
   };

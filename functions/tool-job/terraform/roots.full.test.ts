@@ -121,7 +121,8 @@ for (const tool of ['terraform', 'tofu'] as const) {
         resource "terraform_data" "a" {
           provisioner "local-exec" { command = "echo \${var.token} \${var.rotated} \${join("+", var.ids)} >${folder}/out" }
         }`;
-      files['stack/encryption.tofu'] = `terraform {
+      if (tool === 'tofu')
+        files['stack/encryption.tofu'] = `terraform {
         encryption {
           key_provider "pbkdf2" "k" {
             passphrase = var.passphrase

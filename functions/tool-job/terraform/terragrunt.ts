@@ -30,6 +30,8 @@ export function terragruntDriver(job: DriverContext): ToolDriver {
       return found === undefined && job.work.version === undefined ? 'unknown' : validateVersion(job, found);
     },
     prepare: (approved) => prepare(approved).catch(explain),
+    readState: () => engine.readState(),
+    discard: async () => engine.discard?.(),
     plan: (version) => engine.plan(version).catch(explain),
     apply: (plan) => engine.apply(plan),
   };

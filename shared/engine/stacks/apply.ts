@@ -2,7 +2,8 @@ import type { Code } from '../../errors/codes.ts';
 import { LockkeeperError } from '../../errors/error.ts';
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
 import { closeSlot, readInput } from '../../iac/jobs/worker-mailbox.ts';
-import { createdAddresses } from '../../iac/values/compare-changes.ts';
+import { createdAddresses, hasImports, unownedDeletions } from '../../iac/values/compare-changes.ts';
+import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
@@ -17,7 +18,7 @@ import { isStale, recordStale, recordWaitEnded } from '../../store/approvals/sta
 import { takeClaim } from '../../store/lease/claim.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
-import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
+import { maxLineBytes, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
 import { checkInputsReady, ensureLedgerLine, skipInStaleRound } from '../apply/apply-job.ts';
@@ -30,17 +31,21 @@ import { readDependencies, resolveLine } from '../values/inputs.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
+import { acceptState, assumeRecordedState, relistState } from './accept-state.ts';
 import { buildApplyCommand, isApplied, isApproved, isSavedPlanAvailable } from './approval.ts';
 import { approvedChanges, savedPlanOf, stackChanges } from './effects.ts';
-import { begunEntry, finalizedEntry, hadExistingResources, unknownEntry, withEarlierJob } from './entry.ts';
-import { checkStackRunnable, requireToolPorts, stackOwnedByOther, stackRequest } from './job.ts';
+import { begunEntry, deletableAddresses, finalizedEntry, hadExistingResources, seenState, unknownEntry, withEarlierJob, withReleasedInputs } from './entry.ts';
+import { checkStackRunnable, requireToolPorts, type StackCommand, stackLabel, stackOwnedByOther, stackRequest } from './job.ts';
+import { isRecordedState, isSettled } from './judge-state.ts';
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
 import { planStack, resolveStack } from './plan.ts';
 import { failureProblem, listAddresses, lostProblem, partialApplyNotes, wroteNothing } from './problem.ts';
 import { readUnselectedStack } from './read-only.ts';
 import { recordJobEnd, recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
+import { recordRelease } from './release.ts';
 import { stackDrift, stackNames, stackResult } from './result.ts';
-import { hasBegunTool, runUnderLease, type ToolRunStatus } from './run.ts';
+import { hasBegunTool, judgedRecord, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
+import { deletesExisting } from './state-problem.ts';
 import { isAppliedUpstream, isPlannedBeforeUpstream } from './upstream.ts';
 import { createBaseline, isWatched, skipIfUnchanged } from './when-changed.ts';
 
@@ -94,9 +99,12 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   if (approved?.length === 0 && isAppliedUpstream(job, entryOf(job.ledger, identity))) return outputsOnly(job);
   const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
   const skipped = approved && !isDone ? undefined : await skipIfUnchanged(job, hand);
-  if (skipped) return skipped;
+  if (skipped) return recordRelease(job).then(() => skipped);
   const hasDependents = line.spec.dependants.length > 0;
-  if (isDone && !hasDependents && isRecorded(job)) return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
+  if (isDone && !hasDependents && isRecorded(job)) {
+    await recordRelease(job);
+    return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
+  }
   if (approved && !isDone && savedPlanOf(approved) && !(await isSavedPlanAvailable(job)))
     return markStale(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
 
@@ -111,14 +119,31 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
     return { result: { ...emptyResult, status: 'blocked', problem } };
   }
   const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger.left);
-  const entry = begunEntry(owned, identity, hand.stack, before);
+  const entry = begunEntry(owned, hand, before, isSettled(owned.ledger, before));
   guard.beforeWrite(ports.timing.storeTimeout);
-  return pollApply({ ...owned, ledger: await saveEntry(owned, entry) });
+  const begun = { ...owned, ledger: await saveEntry(owned, entry) };
+  const found = hand.given.seen;
+  return found ? applyIfAccepted(begun, found, undefined) : pollApply(await assumeRecordedState(begun));
 }
 
-/** An unchanged stack still runs the tool once if its entry is missing, is an orphan, or lacks a current baseline for `when_changed`. */
+/** @param record of the job that found the state and stopped. Undefined if the plan job found it. */
+async function applyIfAccepted(base: StackApplyContext, found: StateFacts, record: ToolRecord | undefined): Promise<JobOutcome> {
+  const { job, problem } = await acceptState(base, found);
+  const { ports, scope, tenure, run, ledger, guard } = job;
+  if (problem || run.stopping) {
+    await recordNoWrites(job, record);
+    return { result: { ...emptyResult, ...(problem ? { status: 'blocked', problem } : { status: 'skipped' }), ...identityFields(job, false) } };
+  }
+  if (!record) return pollApply(job);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  return pollApply({ ...job, ledger: await saveLedgerLine(ports, scope, tenure, run.id, ledger, { external: judgedRecord(record, ports.clock.now()) }) });
+}
+
+/** An unchanged stack still runs the tool once if its entry is missing, is an orphan, has another state, or lacks a current baseline for `when_changed`. */
 function isRecorded({ ledger, hand, run }: StackApplyContext): boolean {
   const entry = entryOf(ledger, hand.identity);
+  const found = hand.given.seen;
+  if (found && !(isSettled(ledger, entry) && isRecordedState(entry, found))) return false;
   return entry !== undefined && !entry.orphan && (!isWatched(hand) || ledger.external?.run === run.id);
 }
 
@@ -144,13 +169,24 @@ async function pollApply(job: StackApplyContext): Promise<JobOutcome> {
     const ran = await runUnderLease(
       job,
       { ...job, ledger: job.ledger },
-      stackRequest(job, hand, { ...buildApplyCommand(job), ...wantedOutputs(job.op, line.spec) }),
+      stackRequest(job, hand, { ...buildApplyCommand(job), ...wantedOutputs(job.op, line.spec), ...stateLimits(job) }),
     );
-    return 'later' in ran ? ran : await finishApply(job, ran, line);
+    if ('later' in ran) return ran;
+    const found = stateToJudge(ran);
+    if (!found) return await finishApply(job, ran, line);
+    // An attempt that refused the state and then crashed has already reverted the entry.
+    return await (entryOf(job.ledger, hand.identity)?.stack?.begun ? applyIfAccepted(job, found, ran.record) : startApply(job));
   } catch (error) {
     if (!(error instanceof LockkeeperError) || !roleErrorCodes.has(error.code)) throw error;
     return roleRefused(job, error);
   }
+}
+
+function stateLimits({ ledger, hand }: StackApplyContext): Pick<StackCommand, 'expects' | 'deletable'> {
+  const entry = entryOf(ledger, hand.identity);
+  const { seen, unverified } = entry?.stack ?? {};
+  const deletable = deletableAddresses(entry);
+  return { ...(seen && !unverified && { expects: stateId(seen) }), ...(deletable && { deletable }) };
 }
 
 const roleErrorCodes: ReadonlySet<Code> = new Set<Code>(['ROLE_REFUSED', 'PROVIDER_AUTH']);
@@ -198,7 +234,9 @@ async function recordSuccess(job: StackApplyContext, record: ToolRecord | undefi
   const baseline = record && !missing && outcome.differs.length === 0 ? await createBaseline(job, hand, record, outcome.outputs, stored) : undefined;
   const known = { ...(outcome.state ? { state: outcome.state } : {}), applied: { found, baseline, ...(plan === undefined ? {} : { plan }) } };
   const writes = hasWrites(outcome.changes);
-  await recordJobEnd(job, record, (one) => finalizedEntry(ports, one, writes ? { ...known, by: job.run.id } : known));
+  const after = { ...known, seen: outcome.seen && seenState(job, outcome.seen), imported: hasImports(outcome.changes) };
+  await relistState(job, outcome.seen);
+  await recordJobEnd(job, record, (one) => finalizedEntry(ports, one, writes ? { ...after, by: job.run.id } : after));
   const drift = outcome.plan ? stackDrift(line.spec, key, outcome.plan.drift) : [];
   const notes = {
     ...(drift.length > 0 && writes ? { reconciled: listAddresses(drift.map(({ resource }) => resource.label ?? resource.key)) } : {}),
@@ -254,7 +292,7 @@ function earlierJobNotes({ run, did, done, notDone, unsavedState }: NonNullable<
 async function recordFailure(
   job: StackApplyContext,
   record: ToolRecord | undefined,
-  failure: ToolFailure,
+  failure: ToolFailure & Pick<ToolOutcome, 'seen'>,
   toolResult: ToolResult,
   runner: RunnerReport,
 ): Promise<JobOutcome> {
@@ -266,12 +304,22 @@ async function recordFailure(
     await recordNoWrites(job, record);
     return response;
   }
+  if (failure.cause === 'deletes-existing') {
+    const addresses = unownedDeletions(stateLimits(job).deletable ?? [], failure.planned?.changes ?? [], ports.redactor.mask);
+    await recordNoWrites(job, record);
+    const problem = deletesExisting(stackLabel(job.hand.stack), listAddresses(addresses));
+    return { result: { ...emptyResult, status: 'blocked', problem, ...identityFields(job, false), ...toolResult } };
+  }
   // Every planned create counts as ours, finished or not, because the resource did not exist before.
-  const made = createdAddresses(failure.planned?.changes ?? approvedChanges(job.hand.identity.key, approved ?? []));
-  const known = { ...(failure.state ? { state: failure.state } : {}), made, fresh: wasEmpty(job, failure), by: run.id };
-  await (wroteNothing(failure, buildApplyCommand(job).do === 'plan-and-apply')
-    ? recordNoWrites(job, record)
-    : recordJobEnd(job, record, (entry) => finalizedEntry(ports, entry, known)));
+  const planned = failure.planned?.changes ?? approvedChanges(job.hand.identity.key, approved ?? []);
+  const imported = hasImports(planned.filter(({ address }) => !failure.notDone?.includes(address)));
+  const known = { ...(failure.state ? { state: failure.state } : {}), made: createdAddresses(planned), imported, fresh: wasEmpty(job, failure), by: run.id };
+  if (wroteNothing(failure, buildApplyCommand(job).do === 'plan-and-apply')) await recordNoWrites(job, record);
+  else {
+    const seen = failure.seen && seenState(job, failure.seen);
+    await relistState(job, seen);
+    await recordJobEnd(job, record, (entry) => finalizedEntry(ports, withReleasedInputs(entry, seen), { ...known, seen }));
+  }
   const stopped = failure.cause === 'stopped' && run.stopping !== undefined && (failure.done ?? []).length === 0 && failure.unsavedState === undefined;
   if (stopped) return { result: { ...emptyResult, status: 'skipped', ...identityFields(job, true), ...toolResult } };
   const notes = partialApplyNotes(failure);

@@ -1,30 +1,25 @@
-import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { truncateAddresses } from '../../model/iac/tool-record.ts';
 import type { StateVersion } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
-import { type Identity, identityHash } from '../../model/ledger/identity.ts';
-import type { StackBaseline, StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
+import type { SeenState, StackBaseline, StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
-import { scalar } from '../../plan/value-forms.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
-import { decrypt, encrypt } from '../../secrets/encryption.ts';
 import type { ApplyContext } from '../inspect/context.ts';
-import { nestedSecrets, stackLabel } from './job.ts';
+import { sealSecrets } from './former-secrets.ts';
+import { readInputs, sealInputs } from './inputs.ts';
+import { nestedSecrets, type ResolvedStack, type StackContext, stackLabel } from './job.ts';
 
-/** The stack inputs stored in the ledger, so that a destroy can pass the same values. */
-const variables = z.object({
-  variables: z.record(z.string(), scalar),
-  secretVariables: z.array(z.string()),
-  structured: z.record(z.string(), z.object({ secrets: z.array(z.string()) })).exactOptional(),
-  backend: z.object({ config: z.array(z.union([z.string(), z.record(z.string(), z.unknown())])), secrets: z.array(z.string()) }).exactOptional(),
+export const seenState = ({ ports, run }: Pick<StackContext, 'ports' | 'run'>, found: StateFacts): SeenState => ({
+  ...found,
+  sequence: ports.ids.fresh(),
+  scope: run.scope,
 });
 
-const encryptionContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
-
 /** The entry for a stack about to be applied. No intent is needed, because the tool's state records what an interrupted apply created. */
-export function begunEntry({ ports, op, line, run, tenure }: ApplyContext, identity: Identity, stack: StackLine, before: Entry | undefined): Entry {
-  const { tool, version, root, ...inputs } = stack;
+export function begunEntry(job: ApplyContext & StackContext, resolved: ResolvedStack, before: Entry | undefined, isSettled: boolean): Entry {
+  const { ports, op, line, run, tenure } = job;
+  const { identity, stack } = resolved;
   const known = before?.stack?.state;
   return {
     adapter: op.adapter,
@@ -42,11 +37,11 @@ export function begunEntry({ ports, op, line, run, tenure }: ApplyContext, ident
     ...(before?.updatedBy === undefined ? {} : { updatedBy: before.updatedBy }),
     ...(before?.cleanAt === undefined ? {} : { cleanAt: before.cleanAt }),
     stack: {
-      tool,
-      ...(version === undefined ? {} : { version }),
-      root,
-      commit: run.commit,
-      sealed: encrypt(ports.keys.sealing, JSON.stringify(inputs), encryptionContext(identity)),
+      ...sealInputs(ports, resolved),
+      ...sealSecrets(job, resolved),
+      ...(before?.stack?.seen ? { seen: before.stack.seen } : {}),
+      ...(before?.stack?.succeeds ? { succeeds: before.stack.succeeds } : {}),
+      ...(isSettled ? {} : { unverified: true as const }),
       ...(known ? { state: known } : {}),
       ...(before?.stack?.applied === undefined ? {} : { applied: before.stack.applied }),
       ...(before?.stack?.made ? { made: before.stack.made } : {}),
@@ -57,22 +52,38 @@ export function begunEntry({ ports, op, line, run, tenure }: ApplyContext, ident
   };
 }
 
-const destroyInputsOf = ({ tool, version, root, commit, sealed }: StackEntry): StackInputs => ({
+const destroyInputsOf = ({ tool, version, root, commit, sealed, seen }: StackEntry): StackInputs => ({
   tool,
   ...(version === undefined ? {} : { version }),
   root,
   commit,
   sealed,
+  ...(seen && { seen }),
 });
 
 /** The entry after a job that wrote nothing. Reverts to the previous commit and variables, so that a destroy uses a configuration that was actually applied. */
 export function untouchedEntry(entry: Entry): Entry {
-  const { begun: _begun, before, tool, version, root, commit, sealed, ...known } = entry.stack as StackEntry;
-  return { ...entry, stack: { ...(before ?? destroyInputsOf({ tool, ...(version === undefined ? {} : { version }), root, commit, sealed })), ...known } };
+  const stack = entry.stack as StackEntry;
+  const { begun: _begun, before, tool: _tool, version: _version, root: _root, commit: _commit, sealed: _sealed, seen: _seen, ...known } = stack;
+  return { ...entry, stack: { ...(before ?? destroyInputsOf(stack)), ...known } };
+}
+
+/**
+ * Reverts to the released commit and variables after a failed apply, unless they can no longer destroy the state: it has moved, or has
+ * resources of a provider configuration that they lack.
+ */
+export function withReleasedInputs(entry: Entry, found: StateFacts | undefined): Entry {
+  const released = entry.cleanAt === undefined ? undefined : entry.stack?.before?.seen;
+  const suffices = released && found && released.location === found.location && found.providers.every((one) => released.providers.includes(one));
+  return suffices ? untouchedEntry(entry) : entry;
 }
 
 export interface StackJobFacts {
   readonly state?: StateVersion;
+  /** The state as the job left it. Absent if it could not be read back. */
+  readonly seen?: SeenState | undefined;
+  /** The job imported a resource, or may have. Lockkeeper did not create it. */
+  readonly imported?: boolean;
   /** Set after a successful apply. `found`: the stack has resources that Lockkeeper did not create. `plan`: SHA-256 of the saved plan. */
   readonly applied?: { readonly found: boolean; readonly plan?: string; readonly baseline?: StackBaseline | undefined };
   /** The interrupted apply started with no state, so Lockkeeper created everything in the stack. */
@@ -94,18 +105,20 @@ const mergeCreatedAddresses = (ports: Pick<WorkerPorts, 'redactor'>, before: rea
 export function finalizedEntry(
   ports: Pick<WorkerPorts, 'clock' | 'redactor'>,
   entry: Entry,
-  { state, applied, made: more = [], fresh, by }: StackJobFacts,
+  { state, seen, imported, applied, made: more = [], fresh, by }: StackJobFacts,
 ): Entry {
-  const { begun: _begun, before: _before, made: before = [], ...stack } = entry.stack as StackEntry;
+  const { begun: _begun, before: _before, unverified: _unverified, made: before = [], ...stack } = entry.stack as StackEntry;
   const made = mergeCreatedAddresses(ports, before, more);
   return {
     ...entry,
-    ...(applied?.found ? { createdBy: 'adopted' as const } : {}),
+    ...createdIn(entry),
+    ...(applied?.found || imported ? { createdBy: 'adopted' as const } : {}),
     ...(by === undefined ? {} : { updatedBy: by }),
     ...(applied ? { cleanAt: new Date(ports.clock.now()).toISOString() } : {}),
     stack: {
       ...stack,
       ...(state ? { state } : {}),
+      ...(seen ? { seen } : unsure(stack)),
       ...(applied?.plan === undefined ? {} : { applied: applied.plan }),
       ...(applied?.baseline ? { baseline: applied.baseline } : {}),
       ...(fresh ? { fresh: true as const } : {}),
@@ -117,8 +130,18 @@ export function finalizedEntry(
 /** The entry after an apply with an unknown outcome, which may have created unrecorded resources. */
 export function unknownEntry(entry: Entry, by: string): Entry {
   const { before: _before, ...stack } = entry.stack as StackEntry;
-  return { ...entry, updatedBy: by, stack };
+  return { ...entry, ...createdIn(entry), updatedBy: by, stack: { ...stack, ...unsure(stack) } };
 }
+
+/** Marks the recorded state as possibly outdated. */
+export const unsure = ({ seen }: Pick<StackEntry, 'seen'>): Pick<StackEntry, 'seen'> => (seen ? { seen: { ...seen, unsure: true } } : {});
+
+/** A root that moved was not created by the run that moved it, so an undo of that run keeps it. */
+const createdIn = ({ stack, run }: Entry): Pick<Entry, 'run'> => ({ run: stack?.succeeds?.run ?? run });
+
+/** For a stack that may hold resources from before Lockkeeper, the only addresses that an apply may delete. */
+export const deletableAddresses = (entry: Entry | undefined): readonly string[] | undefined =>
+  entry === undefined ? [] : entry.createdBy === 'adopted' ? undefined : destroyableAddresses(entry);
 
 /** For a stack that was never applied successfully, the addresses known to be ours. Undefined means that the whole stack may be destroyed. */
 export const destroyableAddresses = ({ cleanAt, stack }: Entry): readonly string[] | undefined =>
@@ -129,7 +152,10 @@ export function withEarlierJob(ports: Pick<WorkerPorts, 'redactor'>, entry: Entr
   if (!left || !entry.stack) return entry;
   if (left.did !== 'applied' && left.did !== 'failed') return unknownEntry(entry, left.run);
   const made = mergeCreatedAddresses(ports, entry.stack.made ?? [], left.made ?? []);
-  return { ...entry, stack: { ...entry.stack, ...(left.state ? { state: left.state } : {}), ...(made.length > 0 ? { made } : {}) } };
+  const { sequence, scope } = entry.stack.seen ?? {};
+  const seen = left.seen && sequence && scope ? { seen: { ...left.seen, sequence, scope } } : unsure(entry.stack);
+  const stack = { ...entry.stack, ...seen, ...(left.state ? { state: left.state } : {}), ...(made.length > 0 ? { made } : {}) };
+  return { ...entry, ...(left.imported ? { createdBy: 'adopted' as const } : {}), stack };
 }
 
 /** Whether the stack had resources before Lockkeeper first applied it. */
@@ -146,13 +172,8 @@ export function hadExistingResources(
 
 /** Rebuilds a stack's configuration from its entry. @throws LockkeeperError SEAL_UNREADABLE if its variables were encrypted with another key. */
 export function stackOfEntry({ keys, redactor }: Pick<WorkerPorts, 'keys' | 'redactor'>, entry: Entry): StackLine & Pick<StackEntry, 'commit'> {
-  const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
-  const { data } = variables.safeParse(JSON.parse(decrypt(keys.sealing, sealed, encryptionContext(entry))));
-  if (!data)
-    throw new LockkeeperError({
-      code: 'SEAL_UNREADABLE',
-      message: `Cannot read the variables of ${entry.label}: they were encrypted by another version of Lockkeeper.`,
-    });
+  const { tool, version, root, commit } = entry.stack as StackEntry;
+  const data = readInputs({ keys }, entry);
   for (const name of data.secretVariables) redactor.register(String(data.variables[name]), `variable ${name} of ${entry.label}`);
   for (const secret of nestedSecrets(data)) redactor.register(secret, `a secret of ${entry.label}`);
   return { tool, ...(version === undefined ? {} : { version }), root, commit, ...data };

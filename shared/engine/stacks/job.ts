@@ -30,7 +30,7 @@ export interface ResolvedStack {
 export type StackContext = Pick<InspectContext, 'ports' | 'run'> & { readonly secrets: RunSecrets };
 
 /** The options that vary between jobs of one stack. */
-export type StackCommand = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs'>;
+export type StackCommand = Pick<ToolWork, 'do' | 'destroys' | 'lock' | 'drift' | 'refresh' | 'approved' | 'only' | 'outputs' | 'expects' | 'deletable'>;
 
 /**
  * With drift checking on, the plan also reverts the drift it finds (Pulumi refreshes only if it finds any). Scans and dashboard requests use
@@ -132,6 +132,7 @@ async function buildToolWork(
   const texts = stack.secretVariables.map((name) => String(stack.variables[name]));
   return {
     format: 1,
+    expects: 'none',
     ...command,
     tool: stack.tool,
     ...(stack.version === undefined ? {} : { version: stack.version }),

@@ -1,15 +1,20 @@
 import type { Problem } from '../../errors/error.ts';
 import { savedPlansPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
+import { unownedDeletions } from '../../iac/values/compare-changes.ts';
 import { isWrite } from '../../model/approval/effect.ts';
+import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { StackPlan } from '../../model/iac/tool-work.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
+import type { Identity } from '../../model/ledger/identity.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import type { PlannedStatus } from '../../model/run/report.ts';
-import { isDashboardRun, needsEffects } from '../../model/run/run.ts';
+import { isDashboardRun, needsEffects, type Run } from '../../model/run/run.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { EncryptedArtifact, JobOutcome, LineResult, RunLine, StackResult } from '../../model/run/run-line.ts';
+import { runScope } from '../../model/run/run-scope.ts';
 import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
+import { readHolder, withoutPlan } from '../../store/tool-jobs/state-index.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { entryOf, readOwnership } from '../inspect/ownership.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
@@ -17,12 +22,26 @@ import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { withPolicyBackend } from './backend.ts';
 import { inStack, stackChanges, stackEffects, waitingHead } from './effects.ts';
-import { checkStackRunnable, driftOptions, type ResolvedStack, requireToolPorts, stackIdentity, stackOwnedByOther, stackRequest, stackSpecOf } from './job.ts';
+import { deletableAddresses, withEarlierJob } from './entry.ts';
+import { withFormerSecrets } from './former-secrets.ts';
+import {
+  checkStackRunnable,
+  driftOptions,
+  type ResolvedStack,
+  requireToolPorts,
+  stackIdentity,
+  stackLabel,
+  stackOwnedByOther,
+  stackRequest,
+  stackSpecOf,
+} from './job.ts';
+import { judgeState } from './judge-state.ts';
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
-import { failureProblem, lostProblem } from './problem.ts';
+import { failureProblem, listAddresses, lostProblem } from './problem.ts';
 import { stackDrift, stackNames, stackResult } from './result.ts';
 import { runForPlan } from './run.ts';
 import { scannedStack, summarizeDriftRecords } from './scan-result.ts';
+import { deletesExisting } from './state-problem.ts';
 import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
 import { skipIfUnchanged } from './when-changed.ts';
 
@@ -34,10 +53,22 @@ export interface StackPlanContext extends InspectContext {
   readonly secrets: RunSecrets;
 }
 
-export function resolveStack(job: Pick<StackPlanContext, 'ports' | 'op' | 'call' | 'params' | 'run' | 'line'>, stackOp: StackOp): Promise<ResolvedStack> {
+export async function resolveStack(
+  job: Pick<StackPlanContext, 'ports' | 'op' | 'call' | 'params' | 'run' | 'line'> & Partial<Pick<StackPlanContext, 'ledger'>>,
+  stackOp: StackOp,
+): Promise<ResolvedStack> {
+  const { ports, run, ledger } = job;
   const stack = stackOp.of(job.params);
   const identity = stackIdentity(job.op.adapter, job.call.identity, stack);
-  return withPolicyBackend(job, { stack, identity, given: stackSpecOf(job.line.spec), commit: job.run.commit, masks: [] });
+  const resolved = await withPolicyBackend(job, { stack, identity, given: stackSpecOf(job.line.spec), commit: run.commit, masks: [] });
+  const renamed = entryOf(ledger, resolved.identity) ? undefined : await findOwnStack(ports, run, resolved.identity);
+  return withFormerSecrets(job, resolved, [...(ledger?.entries ?? []), ...(renamed ? [renamed] : [])]);
+}
+
+/** The stack's entry under any line or plan of the run's scope, or in the scope that the run takes over. */
+async function findOwnStack(ports: StackPlanContext['ports'], run: Run, identity: Identity): Promise<Entry | undefined> {
+  const holder = await readHolder(ports, identity);
+  return holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.predecessor) ? holder.entry : undefined;
 }
 
 /**
@@ -77,11 +108,27 @@ export async function planStack(job: StackPlanContext, stackOp: StackOp, isReadV
     return { result: dropScanIfTooLarge(job, { ...emptyResult, status, problem: failureProblem(outcome, ran, line), ...toolResult, ...scanned }) };
   }
   if (outcome.did === 'applied') return { result: { ...emptyResult, status: 'error', problem: unexpectedApply, ...toolResult } };
-  if (canDeferChanges(job, resolved, outcome.plan)) return deferredResult(job, resolved, outcome.plan, toolResult);
-  const response = await plannedResult(job, resolved, outcome.plan, toolResult);
+  const refused = outcome.seen && (await checkState(job, resolved, outcome.seen, outcome.plan));
+  if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, ...toolResult } };
+  const found = { stack: { key: resolved.identity.key, ...toolResult.stack, ...(outcome.seen && !isScan(run.kind) && { seen: outcome.seen }) } };
+  if (canDeferChanges(job, resolved, outcome.plan)) return deferredResult(job, resolved, outcome.plan, found);
+  const response = await plannedResult(job, resolved, outcome.plan, found);
   if (!isScan(run.kind) || !('result' in response) || response.result.problem) return response;
   const seen = (await (isReadValid?.() ?? true)) ? scannedStack(resolved.identity, outcome.plan, line.spec.ignores ?? []) : discardedScan;
   return { ...response, result: limitSize(job, { ...response.result, scanned: seen }) };
+}
+
+/** Refuses, before approval is requested, what the apply would refuse. A stack of another scope is left to {@link checkOwnership}. */
+async function checkState(job: StackPlanContext, resolved: ResolvedStack, found: StateFacts, { changes }: StackPlan): Promise<Problem | undefined> {
+  const { ports, run, ledger } = job;
+  const recorded = entryOf(ledger, resolved.identity) ?? (await findOwnStack(ports, run, resolved.identity));
+  if (!recorded && (await readHolder(ports, resolved.identity))) return undefined;
+  const own = recorded && withEarlierJob(ports, recorded, ledger?.left);
+  const origin = await judgeState(job, resolved, own, found);
+  if ('code' in origin) return origin;
+  const deletable = deletableAddresses(origin.is === 'moved' ? origin.from.entry : origin.is === 'own' ? own : undefined);
+  const existing = deletable && !isScan(run.kind) ? unownedDeletions(deletable, changes, ports.redactor.mask) : [];
+  return existing.length === 0 ? undefined : deletesExisting(stackLabel(resolved.stack), listAddresses(existing));
 }
 
 /** Whether the run has applied this upstream stack, and no line uses an output that its further changes would alter. */
@@ -121,7 +168,7 @@ async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, pla
     changes: stackChanges(identity.key, plan),
     ...stored.result,
     ...(needsEffects(run) ? { effects, ...(seen.length > 0 ? { seen } : {}) } : {}),
-    names: stackNames(resolved, writes, entry !== undefined),
+    names: stackNames(resolved, writes, entry !== undefined, toolResult.stack?.seen),
     drift: stackDrift(line.spec, identity.key, plan.drift),
     stack: { ...stack, ...(saved ? { saved } : {}) },
   };

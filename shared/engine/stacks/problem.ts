@@ -12,6 +12,8 @@ import { lockText } from './lock-wait.ts';
 const codes: Readonly<Record<ToolFailureCause, Code>> = {
   'state-moved': 'PLAN_STALE',
   'not-approved': 'PLAN_STALE',
+  'state-unexpected': 'TOOL_FAILED',
+  'deletes-existing': 'STATE_CHANGED',
   'plan-altered': 'PLAN_CORRUPT',
   busy: 'TOOL_LOCKED',
   'tool-missing': 'TOOL_UNUSABLE',
@@ -88,6 +90,8 @@ const causesBeforeWrite: ReadonlySet<ToolFailureCause> = new Set<ToolFailureCaus
   'plan-altered',
   'state-moved',
   'not-approved',
+  'state-unexpected',
+  'deletes-existing',
 ]);
 
 /** Whether a failed job definitely wrote nothing. @param plansFirst the job was a combined plan and apply. */

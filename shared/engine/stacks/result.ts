@@ -2,6 +2,7 @@
 
 import type { DriftFields } from '../../drift/format/record.ts';
 import { storeUserReadableObject, toolOutputPrefix } from '../../iac/jobs/stored-object.ts';
+import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import type { EncryptedObjectRef, ToolOutcome, ToolWarning } from '../../model/iac/tool-work.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
@@ -32,10 +33,12 @@ const watchWarnings = ({ watched }: StackSpec): ToolWarning[] =>
 const storeToolOutput = (ports: WorkerPorts, { run, line }: { readonly run: string; readonly line: string }, words: string): Promise<EncryptedObjectRef> =>
   storeUserReadableObject(requireToolPorts(ports), `${toolOutputPrefix}${run}/${line}/`, ports.ids.fresh(), Buffer.from(ports.redactor.mask(words)));
 
-/** Names the stack, to detect conflicts between lines. */
-export const stackNames = ({ identity, stack }: ResolvedStack, writes: boolean, owns: boolean): readonly NamedResource[] => [
-  { identity: identityHash(identity), label: stackLabel(stack), ...(writes ? { writes: true } : {}), ...(owns ? { owns: true } : {}) },
-];
+/** Names the stack and, once a plan has found it, its state, to detect conflicts between lines. */
+export function stackNames({ identity, stack }: ResolvedStack, writes: boolean, owns: boolean, found?: StateFacts): readonly NamedResource[] {
+  const use = { ...(writes ? { writes: true as const } : {}), ...(owns ? { owns: true as const } : {}) };
+  const state = found?.location === undefined ? [] : [{ identity: stateId(found), label: 'one state', ...use }];
+  return [{ identity: identityHash(identity), label: stackLabel(stack), ...use }, ...state];
+}
 
 /** Drift items for stack resources that differ from the tool's state. */
 export function stackDrift(

@@ -2,6 +2,7 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import { type RunnerReport, runnerReport } from '../../iac/jobs/runner-limits.ts';
 import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
 import { advanceToolJob, type ToolRecordStore } from '../../iac/jobs/tool-job.ts';
+import type { StateFacts } from '../../model/iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../model/iac/tool-work.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
@@ -45,6 +46,20 @@ export function runUnderLease(job: StackContext, at: LeasedLine, request: StackR
       return saveLedgerLine(ports, at.scope, at.tenure, run.id, at.ledger, { external });
     },
   });
+}
+
+const maxJudged = 3;
+
+/** The facts of a job that stopped for the engine to judge its state, unless that has happened too often in a row. */
+export function stateToJudge(ran: Exclude<ToolRunStatus, { later: number }>): StateFacts | undefined {
+  const isAsking = 'outcome' in ran && ran.outcome.did === 'failed' && ran.outcome.cause === 'state-unexpected';
+  return isAsking && (ran.record?.after?.judged ?? 0) < maxJudged ? ran.outcome.seen : undefined;
+}
+
+/** Closes such a job's record, so that the next job starts at once. */
+export function judgedRecord(record: ToolRecord, now: number): ToolRecord {
+  const { since = now, times = 0, judged = 0 } = record.after ?? {};
+  return { ...record, ended: now, again: { since, times, judged: judged + 1 } };
 }
 
 /** Whether this round and phase already started a tool job. A started job is followed to its end even if the run has since stopped or gone stale. */

@@ -1,14 +1,19 @@
+import type { Problem } from '../../errors/error.ts';
+import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
 import { savedPlansPrefix, storeEncryptedObject, unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { unownedAddresses } from '../../iac/values/compare-changes.ts';
 import type { Effect } from '../../model/approval/effect.ts';
+import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { Entry, LedgerLine, UndoOutcome } from '../../model/ledger/entry.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { knownState, type SeenState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
-import { dropClaim, readClaim } from '../../store/lease/claim.ts';
-import { readLedger, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
+import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
+import { type StateHolder, stateKeys, unlistStack } from '../../store/tool-jobs/state-index.ts';
 import type { LedgerContext } from '../apply/intents.ts';
 import type { Removal } from '../remove/removal.ts';
 import { newestFirst } from '../remove/removal-effects.ts';
@@ -17,11 +22,15 @@ import { emptyResult, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { approvedChanges, savedPlanOf, stackChanges, stackEffects } from './effects.ts';
-import { destroyableAddresses, finalizedEntry, stackOfEntry, withEarlierJob } from './entry.ts';
+import { destroyableAddresses, finalizedEntry, stackOfEntry, unsure, withEarlierJob } from './entry.ts';
+import { withFormerSecrets } from './former-secrets.ts';
 import { checkStackRunnable, type ResolvedStack, requireToolPorts, type StackCommand, stackRequest, stackSpecOf } from './job.ts';
-import { failureProblem, lostProblem, partialApplyNotes } from './problem.ts';
+import { stateSequence } from './judge-state.ts';
+import { findHeir, heirText, judgeDestroy, wasThereBefore } from './keep-state.ts';
+import { failureProblem, lostProblem, partialApplyNotes, wroteNothing } from './problem.ts';
 import { stackResult } from './result.ts';
-import { runForPlan, runUnderLease, type ToolRunStatus } from './run.ts';
+import { judgedRecord, runForPlan, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
+import { forgetCommand } from './state-problem.ts';
 
 export interface StackUndoContext extends LedgerContext {
   readonly line: RunLine;
@@ -43,65 +52,94 @@ export const keptStacks = ({ entries }: LedgerLine, only: (entry: Entry) => bool
 export async function undoStacks(base: StackUndoContext, only: (entry: Entry) => boolean): Promise<{ readonly ledger: LedgerLine } | JobOutcome> {
   let { ledger } = base;
   for (const entry of newestFirst(ledger, (one) => isStackEntry(one) && only(one))) {
-    const done = await undoStack({ ...base, ledger }, entry);
+    const done = await undoStack({ ...base, ledger }, entry, only);
     if (!('ledger' in done)) return done;
     ledger = done.ledger;
   }
   return { ledger };
 }
 
-async function undoStack(job: StackUndoContext, entry: Entry): Promise<{ readonly ledger: LedgerLine } | JobOutcome> {
+type Undone = { readonly ledger: LedgerLine } | JobOutcome;
+
+async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry: Entry) => boolean): Promise<Undone> {
   const claim = await readClaim(job.ports, entry);
-  const isOurs = claim?.scope === job.scope && claim.line === job.ledger.line;
-  const told = previousUndoOutcome(job);
-  if (!isOurs) return { ledger: await removeEntry(job, entry, told) };
-  const release = async (why: string, record?: ToolRecord, by = job) => {
-    const ledger = await removeEntry(by, entry, { ...told, kept: [...told.kept, `${entry.label} (${why})`] }, record);
-    await dropClaim(job.ports, entry, claim);
-    return { ledger };
-  };
-  const successor = await findSuccessor(job, entry);
-  if (successor) return release(sameState(successor), undefined, await transferOwnership(job, entry, successor));
-  if (entry.createdBy === 'adopted') return release(wasThereBefore);
-  const only = destroyableAddresses(withEarlierJob(job.ports, entry, job.ledger.left));
+  if (claim?.scope !== job.scope || claim.line !== job.ledger.line) return { ledger: await removeEntry(job, entry, previousUndoOutcome(job)) };
+  const keep = (why: string, record?: ToolRecord, by = job) => release(by, entry, claim, { kept: [`${entry.label} (${why})`] }, record);
+  // A running job is followed to its end.
+  const heir = isJobOpen(job.ledger.external) && job.ledger.external.run === job.run.id ? undefined : await findHeir(job, entry, isRemoved);
+  if (heir) return keep(heirText(job, heir), undefined, await transferOwnership(job, entry, heir));
+  const known = withEarlierJob(job.ports, entry, job.ledger.left);
+  if (known.createdBy === 'adopted') return keep(wasThereBefore);
+  const only = destroyableAddresses(known);
   const resolved = resolveFromEntry(job, entry);
   const problem = checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'destroy_failed', problem } };
-  const ran = await runUnderLease(job, job, stackRequest(job, resolved, buildDestroyCommand(job, resolved, only)));
+  const expected = entry.stack?.seen && { expects: stateId(entry.stack.seen) };
+  const ran = await runUnderLease(job, job, stackRequest(job, resolved, { ...buildDestroyCommand(job, resolved, only), ...expected }));
   if ('later' in ran) return ran;
-  if (only && 'outcome' in ran && hasForeignResources(job, only, ran.outcome)) return release(unknownOrigin, ran.record);
+  const found = stateToJudge(ran);
+  if (found && ran.record) {
+    const verdict = judgeDestroy(job, known, found);
+    if (verdict === undefined) return destroyAccepted(job, known, found, ran.record, isRemoved);
+    if ('kept' in verdict) return keep(verdict.kept, ran.record);
+    await endRecord(job, ran.record, undefined);
+    return { result: { ...emptyResult, status: 'destroy_failed', problem: verdict } };
+  }
+  if (only && 'outcome' in ran && hasForeignResources(job, only, ran.outcome)) return keep(unknownOrigin, ran.record);
   if (!('outcome' in ran) || ran.outcome.did !== 'applied') return recordFailedDestroy(job, entry, resolved, ran);
   const leftovers = (ran.outcome.warnings ?? []).filter(({ code }) => code === 'WORKSPACE_KEPT').map(({ message }) => job.ports.redactor.mask(message));
-  const ledger = await removeEntry(job, entry, { ...told, kept: [...told.kept, ...leftovers], destroyed: [...told.destroyed, entry.label] }, ran.record);
+  return release(job, entry, claim, { kept: leftovers, destroyed: [entry.label] }, ran.record);
+}
+
+/** Records the state and closes the job that found it in one write, then starts over: another line may declare the state that it led to. */
+async function destroyAccepted(
+  job: StackUndoContext,
+  entry: Entry,
+  found: StateFacts,
+  record: ToolRecord,
+  isRemoved: (entry: Entry) => boolean,
+): Promise<Undone> {
+  const { ports, scope, tenure, run, ledger, guard } = job;
+  const next = { ...entry, stack: { ...(entry.stack as StackEntry), seen: unreleasedState(job, entry, found) } };
+  const entries = ledger.entries.map((one) => (identityHash(one) === identityHash(entry) ? next : one));
+  guard.beforeWrite(ports.timing.storeTimeout);
+  const saved = await saveLedgerLine(ports, scope, tenure, run.id, ledger, { entries, external: judgedRecord(record, ports.clock.now()), left: null });
+  return undoStack({ ...job, ledger: saved }, next, isRemoved);
+}
+
+/** A destroy is no release, so the entry keeps its rank among those with this state. */
+const unreleasedState = ({ run }: StackUndoContext, entry: Entry, found: StateFacts): SeenState => ({
+  ...found,
+  sequence: stateSequence(entry),
+  scope: entry.stack?.seen?.scope ?? run.scope,
+});
+
+async function release(job: StackUndoContext, entry: Entry, claim: Claim, more: Partial<UndoOutcome>, record?: ToolRecord): Promise<Undone> {
+  const told = previousUndoOutcome(job);
+  const outcome = { ...told, kept: [...told.kept, ...(more.kept ?? [])], destroyed: [...told.destroyed, ...(more.destroyed ?? [])] };
+  const ledger = await removeEntry(job, entry, outcome, record);
+  await unlistStack(job.ports, stateKeys(knownState(entry.stack as StackEntry), job.scope), entry);
   await dropClaim(job.ports, entry, claim);
   return { ledger };
 }
 
-interface Successor {
-  readonly line: LedgerLine;
-  readonly entry: Entry;
-}
-
-/** Finds a newer stack in the scope with the same state lineage, as after moving a root module. That stack now owns the resources. */
-async function findSuccessor({ ports, scope }: Pick<StackUndoContext, 'ports' | 'scope'>, { stack, sequence }: Entry): Promise<Successor | undefined> {
-  const lineage = stack?.state?.lineage;
-  if (lineage === undefined) return undefined;
-  const all = (await readLedger(ports.table, scope)).flatMap((line) => line.entries.map((entry) => ({ line, entry })));
-  return all.find((other) => other.entry.stack?.state?.lineage === lineage && other.entry.sequence > sequence);
-}
-
-/** Marks the successor as created by Lockkeeper before the old entry is dropped, so that its resources can still be destroyed. */
-async function transferOwnership(job: StackUndoContext, entry: Entry, successor: Successor): Promise<StackUndoContext> {
+/**
+ * Earlier versions recorded a moved root as adopted. Marks it as created by Lockkeeper before the old entry is dropped, so that its resources
+ * can still be destroyed.
+ */
+async function transferOwnership(job: StackUndoContext, entry: Entry, heir: StateHolder): Promise<StackUndoContext> {
   const { ports, scope, tenure, run, ledger, guard } = job;
-  if (entry.createdBy !== 'lockkeeper' || successor.entry.createdBy === 'lockkeeper') return job;
+  const isOurs = entry.createdBy === 'lockkeeper' && destroyableAddresses(entry) === undefined;
+  const isMove = heir.entry.stack?.state?.lineage === entry.stack?.state?.lineage && !heir.entry.stack?.succeeds;
+  if (!isOurs || !isMove || heir.scope !== scope || heir.entry.createdBy === 'lockkeeper') return job;
+  const line = await readLedgerLine(ports.table, scope, heir.line);
+  if (!line) return job;
   guard.beforeWrite(ports.timing.storeTimeout);
-  const entries = successor.line.entries.map((one) => (one.sequence === successor.entry.sequence ? { ...one, createdBy: 'lockkeeper' as const } : one));
-  const saved = await saveLedgerLine(ports, scope, tenure, run.id, successor.line, { entries });
-  return successor.line.line === ledger.line ? { ...job, ledger: saved } : job;
+  const entries = line.entries.map((one) => (one.sequence === heir.entry.sequence ? { ...one, createdBy: 'lockkeeper' as const } : one));
+  const saved = await saveLedgerLine(ports, scope, tenure, run.id, line, { entries });
+  return heir.line === ledger.line ? { ...job, ledger: saved } : job;
 }
 
-const sameState = ({ entry }: Successor): string => `${entry.label} has the same state`;
-const wasThereBefore = 'had resources before Lockkeeper first applied it';
 const unknownOrigin = 'was never fully applied, and has resources that Lockkeeper may not have created';
 
 /** Whether the job refused to destroy because its plan included resources not known to be ours. */
@@ -109,10 +147,10 @@ const hasForeignResources = ({ ports }: StackUndoContext, only: readonly string[
   outcome.did === 'failed' && outcome.cause === 'not-approved' && unownedAddresses(only, outcome.planned?.changes ?? [], ports.redactor.mask).length > 0;
 
 /** Uses only the entry and the policy, because the plan file may be gone. */
-function resolveFromEntry({ ports, line }: Pick<StackUndoContext, 'ports' | 'line'>, entry: Entry): ResolvedStack {
+function resolveFromEntry({ ports, run, line }: Pick<StackUndoContext, 'ports' | 'run' | 'line'>, entry: Entry): ResolvedStack {
   const { commit, ...stack } = stackOfEntry(ports, entry);
   const { adapter, account, key } = entry;
-  return { stack, identity: { adapter, account, key }, given: stackSpecOf(line.spec), commit, masks: [] };
+  return withFormerSecrets({ ports, run }, { stack, identity: { adapter, account, key }, given: stackSpecOf(line.spec), commit, masks: [] }, [entry]);
 }
 
 /** Applies the approved destroy plan, if there is one. If the approval has no changes for this stack, nothing is deleted. */
@@ -143,7 +181,8 @@ async function recordFailedDestroy(
 ): Promise<JobOutcome> {
   const { ports, run, line } = job;
   if ('lost' in ran) {
-    await endRecord(job, ran.record, undefined);
+    const stack = entry.stack as StackEntry;
+    await endRecord(job, ran.record, ran.lost === 'not-begun' ? undefined : { ...entry, stack: { ...stack, ...unsure(stack) } });
     const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
     return { result: skipped ? { ...emptyResult, status: 'skipped' } : { ...emptyResult, status: 'destroy_failed', problem: lostProblem(ran) } };
   }
@@ -154,11 +193,20 @@ async function recordFailedDestroy(
     await endRecord(job, ran.record, undefined);
     return planStale(`The removal of line ${line.spec.id} no longer matches what was approved, so the stack was not destroyed.`);
   }
-  await endRecord(job, ran.record, failure.state ? finalizedEntry(ports, entry, { state: failure.state }) : undefined);
+  const seen = ran.outcome.seen && unreleasedState(job, entry, ran.outcome.seen);
+  const isUntouched = wroteNothing(failure, false) || (!failure.state && !seen);
+  await endRecord(job, ran.record, isUntouched ? undefined : finalizedEntry(ports, entry, { ...(failure.state && { state: failure.state }), seen }));
   const told = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, ran.outcome);
   const notes = partialApplyNotes(failure);
-  const problem = failureProblem(failure, ran, line);
+  const problem = destroyProblem(job, failure, ran);
   return { result: { ...emptyResult, status: 'destroy_failed', problem, ...(Object.keys(notes).length > 0 ? { notes } : {}), ...told } };
+}
+
+/** The files of a destroy are those of the last release, so editing them is not enough. */
+function destroyProblem({ run, line }: Pick<StackUndoContext, 'run' | 'line'>, failure: ToolFailure, runner: RunnerReport): Problem {
+  const problem = failureProblem(failure, runner, line);
+  if (failure.cause !== 'source-unusable') return problem;
+  return { ...problem, hint: `A destroy uses the last released commit. To leave the stack in place instead, run ${forgetCommand(line.spec.id, run)}.` };
 }
 
 async function removeEntry(
@@ -203,9 +251,11 @@ export async function planStackRemoval(
   const none = { effects: [], changes: [], left: [] };
   const claim = await readClaim(ports, entry);
   if (claim?.scope !== job.scope || claim.line !== job.ledger.line) return none;
-  const successor = await findSuccessor(job, entry);
-  if (successor) return { ...none, left: [`${entry.label} (${sameState(successor)})`] };
-  if (entry.createdBy === 'adopted') return { ...none, left: [`${entry.label} (${wasThereBefore})`] };
+  const keep = (why: string): PlannedRemoval => ({ ...none, left: [`${entry.label} (${why})`] });
+  const heir = line.tool ? undefined : await findHeir(job, entry, only);
+  if (heir) return keep(heirText(job, heir));
+  const known = withEarlierJob(ports, entry, job.ledger.left);
+  if (known.createdBy === 'adopted') return keep(wasThereBefore);
   const resolved = resolveFromEntry(job, entry);
   const problem = checkStackRunnable(job, resolved);
   if (problem) return { result: { ...emptyResult, status: 'error', problem } };
@@ -216,11 +266,13 @@ export async function planStackRemoval(
   if ('lost' in ran) return { result: { ...emptyResult, status: 'error', problem: lostProblem(ran) } };
   const { outcome } = ran;
   const told = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
-  if (outcome.did === 'failed') return { result: { ...emptyResult, status: 'error', problem: failureProblem(outcome, ran, line), ...told } };
+  if (outcome.did === 'failed') return { result: { ...emptyResult, status: 'error', problem: destroyProblem(job, outcome, ran), ...told } };
   if (outcome.did === 'applied') throw new Error(`The tool job for line ${line.spec.id} reported an apply instead of a plan`);
   const { plan } = outcome;
-  const ours = destroyableAddresses(withEarlierJob(ports, entry, job.ledger.left));
-  if (ours && unownedAddresses(ours, plan.changes, ports.redactor.mask).length > 0) return { ...none, left: [`${entry.label} (${unknownOrigin})`] };
+  const verdict = outcome.seen && judgeDestroy(job, known, outcome.seen);
+  if (verdict) return 'kept' in verdict ? keep(verdict.kept) : { result: { ...emptyResult, status: 'blocked', problem: verdict, ...told } };
+  const ours = destroyableAddresses(known);
+  if (ours && unownedAddresses(ours, plan.changes, ports.redactor.mask).length > 0) return keep(unknownOrigin);
   const { effects } = stackEffects(resolved.identity, plan);
   const inName = secretInIdentity(
     ports,

@@ -63,7 +63,10 @@ export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Pr
   const stored = storeStackOutputs(ports, op, line.spec, JSON.parse(decrypt(ports.keys.sealing, sealed, outputsContext(resolved))));
   if (missingOutputs(stored)) return undefined;
   // An earlier round of this run may have applied it.
-  const notes = ledger.external.run === run.id ? {} : { notes: { [skippedStackNote]: `no change to its files or inputs since ${applied.commit.slice(0, 7)}` } };
+  const notes =
+    ledger.external.run === run.id
+      ? {}
+      : { notes: { [skippedStackNote]: `no change to its files or inputs since ${(applied.baseline.commit ?? applied.commit).slice(0, 7)}` } };
   return {
     result: {
       ...emptyResult,

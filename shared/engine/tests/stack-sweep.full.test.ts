@@ -60,3 +60,26 @@ sweepFaults(
     },
   },
 );
+
+sweepFaults(
+  'with a fault',
+  {
+    async 'of two lines that start on one empty state, one applies'(harness) {
+      const run = await harness.release(7, 'one', [stackLine('net', { a: '1' }), stackLine('app', { b: '1' })]);
+      await runUntilIdle(harness);
+      const { lines } = await harness.report(run.id);
+      expect(lines.flatMap(({ problem }) => problem?.code ?? [])).toEqual(['OWNED_BY_OTHER_SCOPE']);
+      expect(stacks(harness).state().serial).toBeLessThanOrEqual(1);
+      expect(harness.memory.items().filter(({ pk }) => pk.startsWith('CLAIM#')).length).toBeLessThanOrEqual(1);
+    },
+  },
+  {
+    registry,
+    async first(harness) {
+      const self = stacksOn(harness);
+      self.checksNewStates = true;
+      self.states.set('infra/app', self.state());
+      benches.set(harness, self);
+    },
+  },
+);

@@ -4,12 +4,16 @@
  */
 import { z } from 'zod';
 import { statuses } from '../../drift/format/record.ts';
+import { maxSampled } from '../../model/iac/state-facts.ts';
 import { type ToolOutcome, toolWarnings } from '../../model/iac/tool-work.ts';
 
 const text = z.string().max(4096);
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const fingerprint = z.object({ key: text, mac: z.string().regex(/^[0-9a-f]{64}$/) });
 const state = z.object({ lineage: text, serial: z.number() });
+const digest = z.string().regex(/^~?[0-9a-f]{12}$/);
+const sample = z.array(digest).max(maxSampled);
+const seen = z.object({ location: digest.optional(), lineage: text.optional(), serial: z.number().optional(), resources: sample, providers: sample });
 const outputs = z.record(z.string(), z.object({ value: scalar.nullable(), sensitive: z.boolean(), structured: z.literal(true).optional() }));
 
 const change = z.object({
@@ -44,6 +48,7 @@ const failure = z.object({
   cause: z.enum([
     ...(['state-moved', 'not-approved', 'plan-altered', 'busy', 'tool-missing', 'tool-too-old', 'wrong-version', 'source-unusable', 'no-backend'] as const),
     ...(['output-missing', 'init-failed', 'plan-failed', 'apply-failed', 'not-understood', 'output-too-large', 'timed-out', 'stopped'] as const),
+    ...(['state-unexpected', 'deletes-existing'] as const),
   ]),
   message: text,
   diagnostics: z.array(
@@ -80,6 +85,7 @@ const outcome = z
   .object({
     format: z.literal(1),
     words: z.string(),
+    seen: seen.optional(),
     warnings: z
       .array(z.object({ code: z.enum(toolWarnings), message: text }))
       .max(10)

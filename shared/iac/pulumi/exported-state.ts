@@ -29,7 +29,7 @@ export const managedUrns = ({ resources }: ExportedState): string[] => [
   ...new Set(resources.filter(({ urn, deposed }) => !deposed && isManaged(urn)).map(({ urn }) => urn)),
 ];
 
-function isManaged(urn: string): boolean {
+export function isManaged(urn: string): boolean {
   const type = urnParts(urn)?.type;
   return type !== undefined && type !== rootType && !type.startsWith('pulumi:providers:');
 }

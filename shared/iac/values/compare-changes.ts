@@ -38,6 +38,14 @@ const isOnlyRead = ({ actions, previousAddress }: StackChange): boolean => previ
 export const createdAddresses = (changes: readonly StackChange[]): string[] =>
   changes.filter(({ type, actions }) => type !== 'output' && actions.join() === 'create').map(({ address }) => address);
 
+export const hasImports = (changes: readonly StackChange[]): boolean => changes.some(({ actions }) => actions.includes('import'));
+
+/** Returns the resources outside `own` that a plan deletes without replacing them. A deposed object is the rest of a replacement. */
+export function unownedDeletions(own: readonly string[], changes: readonly StackChange[], mask: (address: string) => string): string[] {
+  const deletions = changes.filter(({ address, actions }) => actions.join() === 'delete' && !/ \(deposed[^)]*\)$/.test(address));
+  return unownedAddresses(own, deletions, mask);
+}
+
 /**
  * Returns the resources that a destroy would touch but that are not in `own`.
  * @param mask masks an address as the ledger stores it, because addresses can contain secrets.

@@ -1,5 +1,6 @@
 import { savedPlanOf } from '../../engine/stacks/effects.ts';
 import { LockkeeperError } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
 import { sourcesPrefix, storeEncryptedObject } from '../../iac/jobs/stored-object.ts';
 import { backendId, splitInitArgs } from '../../iac/terraform/backend.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
@@ -11,9 +12,11 @@ import { outputsIn } from '../../plan/references.ts';
 import { environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import type { LeasePorts } from '../../store/lease/lease.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
+import { listEarlierStacks } from '../../store/tool-jobs/state-index.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */
@@ -49,7 +52,7 @@ const holdsStack = ({ entries }: Pick<LedgerLine, 'entries'>): boolean => entrie
  * plan replaces it only if that plan is approved.
  */
 export async function withStacks(
-  ports: Pick<Ports, 'registry' | 'table'>,
+  ports: Pick<Ports, 'registry'> & LeasePorts,
   run: Run,
   lines: readonly PhaseLine[],
   policy: Policy,
@@ -57,12 +60,15 @@ export async function withStacks(
 ): Promise<PhaseLine[]> {
   if (!lines.some(({ spec }) => isStackLine(spec))) return [...lines];
   const settings = stackSpec(policy, run);
-  const known = new Map((await readRunLines(ports.table, run.id)).map(({ spec, result }) => [spec.id, [result?.stack?.saved, spec.stack?.saved]]));
+  const [earlier] = await together([readRunLines(ports.table, run.id), listEarlierStacks(ports, run.repository.id)]);
+  const known = new Map(earlier.map(({ spec, result }) => [spec.id, [result?.stack?.saved, spec.stack?.saved]]));
+  const states = new Map(earlier.map(({ spec, result }) => [spec.id, result ? result.stack?.seen : spec.stack?.seen]));
   return lines.map(({ spec, after }) => {
     if (!isStackLine(spec)) return { spec, after };
     const wanted = spec.approved && savedPlanOf(spec.approved)?.sha256;
     const saved = (known.get(spec.id) ?? []).find((one): one is EncryptedArtifact => one !== undefined && (wanted === undefined || one.sha256 === wanted));
-    return { spec: { ...spec, stack: { ...settings, ...(saved ? { saved } : {}) } }, after };
+    const seen = spec.approved && states.get(spec.id);
+    return { spec: { ...spec, stack: { ...settings, ...(saved ? { saved } : {}), ...(seen ? { seen } : {}) } }, after };
   });
 }
 

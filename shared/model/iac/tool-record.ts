@@ -1,5 +1,6 @@
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { LinePhase } from '../phase/phase.ts';
+import type { StateFacts } from './state-facts.ts';
 import type { StateVersion, ToolFailureCause } from './tool-work.ts';
 
 /**
@@ -40,6 +41,8 @@ export interface RetryHistory {
   /** Time of the last failed attempt, epoch ms. Absent in records from older versions. */
   readonly at?: number;
   readonly times: number;
+  /** How many of them in a row ended because the engine had to accept the state first. */
+  readonly judged?: number;
 }
 
 /** Why a job has no outcome. `not-begun`: it never received input, so no tool ran. `gone`: it received input, and its effects are unknown. */
@@ -59,6 +62,9 @@ export interface AbandonedJob {
   /** The tool could not save its state. A copy is stored with the job's run. */
   readonly unsavedState?: true;
   readonly state?: StateVersion;
+  readonly seen?: StateFacts;
+  /** The job may have imported a resource. */
+  readonly imported?: true;
   /** Addresses of completed and remaining changes, limited by {@link truncateAddresses}. */
   readonly done?: readonly string[];
   readonly notDone?: readonly string[];

@@ -1,6 +1,7 @@
 import type { DriftFields } from '../../drift/format/record.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Scalar } from '../config/plan.ts';
+import type { StateFacts } from './state-facts.ts';
 
 export type Tool = 'terraform' | 'tofu' | 'terragrunt' | 'pulumi';
 
@@ -88,6 +89,10 @@ export interface ToolWork {
   readonly approved?: { readonly plan?: EncryptedObjectRef; readonly state?: StateVersion; readonly changes: readonly StackChange[] };
   /** For a destroy: the addresses it may delete. Any other fails the job with `not-approved`. */
   readonly only?: readonly string[];
+  /** The `stateId` that the engine has accepted. With any other state, a job that would write ends with `state-unexpected`. Makes the job report `seen`. */
+  readonly expects?: string;
+  /** For a first apply: the only addresses that it may delete. Any other was there before, and fails the job with `deletes-existing`. */
+  readonly deletable?: readonly string[];
   /** After this time the job interrupts the tool and reports its progress. */
   readonly timeoutMs: number;
 }
@@ -146,6 +151,8 @@ export interface Diagnostic {
 export type ToolFailureCause =
   | 'state-moved' // the state changed after the plan; nothing was written
   | 'not-approved' // a fresh plan has unapproved changes or deletions; nothing was written
+  | 'state-unexpected' // the engine has yet to accept this state; nothing was written
+  | 'deletes-existing' // a first apply would delete resources that were there before; nothing was written
   | 'plan-altered' // the saved plan is not the approved one
   | 'busy' // another operation holds the state lock
   | 'tool-missing'
@@ -202,6 +209,8 @@ export type ToolOutcome = {
   /** Masked tool output, stored encrypted for authorized users. */
   readonly words: string;
   readonly warnings?: readonly ToolWarning[];
+  /** The state as the job left it. Absent if the job could not read it. */
+  readonly seen?: StateFacts;
 } & (
   | { readonly did: 'planned'; readonly plan: StackPlan }
   | {

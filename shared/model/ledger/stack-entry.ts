@@ -1,20 +1,35 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
+import type { StateFacts } from '../iac/state-facts.ts';
 import type { StackRoot, StateVersion, Tool } from '../iac/tool-work.ts';
 
-/** The inputs that a stack was applied with. A destroy uses the same ones. */
+/** A state that the engine accepted for a stack. */
+export interface SeenState extends StateFacts {
+  /** Sortable id of this record. Of two entries with one state, the later has the latest released configuration. */
+  readonly sequence: string;
+  /** The name of the scope that recorded it. */
+  readonly scope: string;
+  /** A job has run since and its outcome is unknown, so it may have filled or emptied the state. */
+  readonly unsure?: true;
+}
+
+/** The inputs that a stack was released with. A destroy uses the same ones. */
 export interface StackInputs {
   readonly tool: Tool;
   readonly version?: string;
   readonly root: StackRoot;
-  /** The commit of the last or current apply. */
+  /** The commit of the last release, or of the current apply. */
   readonly commit: string;
   /** The variables, encrypted with the long-lived key and the identity as associated data. */
   readonly sealed: string;
+  /** The state that these inputs lead to. Absent in entries of earlier versions. */
+  readonly seen?: SeenState;
 }
 
 /** What `when_changed` needs to skip a stack. */
 export interface StackBaseline {
   readonly inputs: Fingerprint;
+  /** The commit that was applied, if a later one has been released without running the tool. */
+  readonly commit?: string;
   /** The line's outputs, encrypted with the long-lived key. */
   readonly sealed: string;
 }
@@ -35,4 +50,15 @@ export interface StackEntry extends StackInputs {
   readonly fresh?: true;
   /** Addresses fully or partly created by failed applies before the first successful one. */
   readonly made?: readonly string[];
+  /** The begun apply may write only after its state has been judged again. */
+  readonly unverified?: true;
+  /** The root moved here with its state. `entries`: the `sequence` of its earlier entries. `run`: the run that created the first. */
+  readonly succeeds?: { readonly entries: readonly string[]; readonly run: string };
+  /** Current and earlier secret inputs, encrypted with the long-lived key. Used only for masking. */
+  readonly secrets?: string;
 }
+
+/** What an entry knows of its state. Without `resources` it was recorded by an earlier version. */
+export type KnownState = Partial<SeenState>;
+
+export const knownState = ({ seen, state }: StackEntry): KnownState => seen ?? state ?? {};

@@ -5,6 +5,7 @@ import { assertReadableItem, isNumber, isRecord, isText } from '../../table/dama
 import type { Effect } from '../approval/effect.ts';
 import type { AcceptedDrift } from '../approval/plan-document.ts';
 import type { FieldParams, Params, ProviderBlock, RecipeRef, Scalar } from '../config/plan.ts';
+import type { StateFacts } from '../iac/state-facts.ts';
 import type { RetryHistory, ToolRecord } from '../iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../iac/tool-work.ts';
 import type { DriftItem } from '../ledger/drift.ts';
@@ -74,6 +75,8 @@ export type WatchedFiles = { readonly digest: string; readonly readsCommit?: tru
 /** Tool settings for a stack line, from policy at prepare time. */
 export interface StackSpec {
   readonly watched?: WatchedFiles;
+  /** The state that the line's plan job found, carried over to the apply. */
+  readonly seen?: StateFacts;
   /** Environment → id of the backend that its `TF_CLI_ARGS_init` selects. Absent if no environment selects one. */
   readonly backends?: Readonly<Record<string, string>>;
   /** Plain-text environment variables. */
@@ -106,6 +109,8 @@ export interface StackResult {
   /** The complete diff of the plan, under the same access rule as `words`. */
   readonly diff?: EncryptedObjectRef;
   readonly warnings?: readonly Problem[];
+  /** The state that a plan job found. */
+  readonly seen?: StateFacts;
   /** The tool's version. */
   readonly version?: string;
 }

@@ -1,5 +1,5 @@
 import type { ToolJobResult } from '../../iac/jobs/stop-job.ts';
-import { createdAddresses } from '../../iac/values/compare-changes.ts';
+import { createdAddresses, hasImports } from '../../iac/values/compare-changes.ts';
 import { type AbandonedJob, type ToolRecord, truncateAddresses } from '../../model/iac/tool-record.ts';
 
 /** Summarizes a job whose run never collected its result. Returns undefined for plan jobs and jobs that never ran the tool. */
@@ -8,9 +8,16 @@ export function summarizeAbandonedJob({ run, token, purpose }: ToolRecord, ended
   const left = { run, token, at };
   if ('lost' in ended) return { ...left, did: ended.lost as AbandonedJob['did'] };
   const { outcome } = ended;
-  const state = outcome.did === 'planned' ? {} : outcome.state ? { state: outcome.state } : {};
   const truncate = (addresses: readonly string[] | undefined) => addresses && truncateAddresses(addresses);
   if (outcome.did === 'planned') return { ...left, did: outcome.did };
+  // Only a job that got past the check of its state reports on a state that the engine accepted.
+  if (outcome.did === 'failed' && outcome.cause === 'state-unexpected') return undefined;
+  const changes = outcome.did === 'applied' ? outcome.changes : (outcome.planned?.changes ?? []);
+  const state = {
+    ...(outcome.state && { state: outcome.state }),
+    ...(outcome.seen && { seen: outcome.seen }),
+    ...(hasImports(changes) && { imported: true as const }),
+  };
   if (outcome.did === 'applied') {
     const made = truncate(createdAddresses(outcome.changes)) ?? [];
     return { ...left, did: outcome.did, ...state, ...(made.length > 0 ? { done: made, made } : {}) };

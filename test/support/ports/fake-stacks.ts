@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 import { stackKey } from '../../../shared/engine/stacks/effects.ts';
 import { decryptObject, sha256Of } from '../../../shared/iac/jobs/encrypted-object.ts';
-import { unapprovedAddresses, unownedAddresses } from '../../../shared/iac/values/compare-changes.ts';
+import { unapprovedAddresses, unownedAddresses, unownedDeletions } from '../../../shared/iac/values/compare-changes.ts';
+import { isEmptyState, type StateFacts, sampleResources, shortDigest, stateId } from '../../../shared/model/iac/state-facts.ts';
 import type { StackChange, StackPlan, ToolFailure, ToolOutcome, ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import type { MemoryObjects } from './memory-objects.ts';
 import type { MemoryToolRunner } from './memory-tool-runner.ts';
@@ -11,6 +12,8 @@ import type { MemoryToolRunner } from './memory-tool-runner.ts';
 export interface FakeState {
   lineage: string;
   serial: number;
+  /** Stands for the ids of its resources. Default: the lineage. */
+  ids?: string;
   /** Recorded and live resources. */
   readonly recorded: Map<string, string>;
   readonly live: Map<string, string>;
@@ -31,6 +34,8 @@ export interface FakeStacks {
   instead: ((work: ToolWork) => ToolOutcome | 'dies' | 'works' | undefined) | undefined;
   /** Addresses that an apply reports as differing from the plan. */
   differs: readonly string[];
+  /** Whether a first apply to an empty state waits for the engine's judgment, as with the real tools. Off, so that most tests see one job. */
+  checksNewStates: boolean;
   /** The tool output. */
   words: string;
   state(key?: string): FakeState;
@@ -48,6 +53,7 @@ export function fakeStacks(bucket: Pick<MemoryObjects, 'bodies'>, runner: Memory
     lock: undefined,
     breaksAfter: undefined,
     halfMakes: false,
+    checksNewStates: false,
     instead: undefined,
     differs: [],
     words: 'Plan: some to add.',
@@ -71,8 +77,9 @@ export const toolFailed = (cause: ToolFailure['cause'], more: Partial<ToolFailur
 });
 
 function run(self: FakeStacks, work: ToolWork): ToolOutcome {
-  const answered = (outcome: object): ToolOutcome => ({ format: 1, words: self.words, ...outcome }) as ToolOutcome;
   const state = self.state(stackKey(work.root));
+  const answered = (outcome: object): ToolOutcome => ({ format: 1, words: self.words, seen: factsOf(self, state), ...outcome }) as ToolOutcome;
+  if (isUnexpected(self, work, factsOf(self, state))) return answered(toolFailed('state-unexpected'));
   if (self.lock && work.lock) return answered(toolFailed('busy', { lock: self.lock }));
   if (work.do === 'apply') return answered(applySaved(self, work, state));
   const plan = planOf(self, work, state);
@@ -80,7 +87,20 @@ function run(self: FakeStacks, work: ToolWork): ToolOutcome {
   const unseen = work.approved ? unapprovedAddresses(work.approved.changes, plan.changes) : [];
   const beside = [...unseen, ...(work.only ? unownedAddresses(work.only, plan.changes, String) : [])];
   if (beside.length > 0) return answered(toolFailed('not-approved', { planned: plan }));
+  if (work.deletable && unownedDeletions(work.deletable, plan.changes, String).length > 0) return answered(toolFailed('deletes-existing', { planned: plan }));
   return answered(applied(self, work, state, plan, desiredOf(work)));
+}
+
+function isUnexpected({ checksNewStates }: FakeStacks, { do: command, expects }: ToolWork, found: StateFacts): boolean {
+  const isNew = expects === 'none' && isEmptyState(found);
+  return command !== 'plan' && expects !== stateId(found) && (checksNewStates || !isNew);
+}
+
+/** A state that is stored under several keys has the location of the first. */
+function factsOf({ states }: FakeStacks, state: FakeState): StateFacts {
+  const location = shortDigest([...states].find(([, one]) => one === state)?.[0]);
+  const resources = [...state.recorded.keys()].map((address) => ({ address, ids: [state.ids ?? state.lineage], provider: 'things' }));
+  return { location, ...(state.serial > 0 && mark(state)), ...sampleResources(resources) };
 }
 
 const markOf = (value: string) => ({ key: 'stack', mac: createHash('sha256').update(value).digest('hex') });

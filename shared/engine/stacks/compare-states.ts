@@ -1,0 +1,68 @@
+/** Decides from recorded facts whether two states are the same one. Pure. */
+import { isDistinctive, isEmptyState, type StateFacts, sharedPart } from '../../model/iac/state-facts.ts';
+import type { KnownState } from '../../model/ledger/stack-entry.ts';
+
+/**
+ * `same`: the recorded state, in its place or evidently moved. `unrelated`: another one, but the recorded state had no resources to lose.
+ * `emptied`: the recorded state without its resources. `missing`: an empty state in its stead. `outdated`: an older copy. `different`: another
+ * state with resources.
+ */
+export type StateChange = 'same' | 'unrelated' | 'emptied' | 'missing' | 'outdated' | 'different';
+
+export const hasMoved = (was: KnownState, found: KnownState): boolean =>
+  was.location !== undefined && found.location !== undefined && was.location !== found.location;
+
+const hasSameLineage = (one: KnownState, other: KnownState): boolean => one.lineage !== undefined && one.lineage === other.lineage;
+
+/** `init -migrate-state` and `state push` give the copy a new lineage on remote backends, so the resources' ids count as evidence too. */
+const holdsMostOf = (was: KnownState, found: KnownState): boolean =>
+  (sharedPart((was.resources ?? []).filter(isDistinctive), found.resources ?? []) ?? 0) > 0.5;
+
+export function compareStates(was: KnownState, found: StateFacts): StateChange {
+  const isInPlace = !hasMoved(was, found);
+  if (was.resources === undefined) return compareLineages(was, found);
+  if (isEmptyState(was)) return hasSameLineage(was, found) || (isInPlace && (was.unsure || isEmptyState(found))) ? 'same' : 'unrelated';
+  if (isEmptyState(found)) return compareEmpty(was, found);
+  if (isInPlace && was.lineage === found.lineage) return 'same';
+  const shared = sharedPart(was.resources, found.resources);
+  if (!hasSameLineage(was, found)) return holdsMostOf(was, found) ? 'same' : 'different';
+  if (shared === 0) return 'different';
+  return shared === 1 || (found.serial ?? 0) >= (was.serial ?? 0) ? 'same' : 'outdated';
+}
+
+function compareEmpty(was: KnownState, found: StateFacts): StateChange {
+  if (hasMoved(was, found)) return 'missing';
+  if (was.unsure) return 'same';
+  // Pulumi, which has no serial, removes the root resource with the last other one.
+  return hasSameLineage(was, found) || was.serial === undefined ? 'emptied' : 'missing';
+}
+
+/** Earlier versions recorded only the lineage and the serial, and nothing for Pulumi. */
+function compareLineages(was: KnownState, found: StateFacts): StateChange {
+  if (was.lineage === undefined) return 'same';
+  if (!hasSameLineage(was, found)) return isEmptyState(found) ? 'missing' : 'different';
+  return isEmptyState(found) && found.serial !== was.serial ? 'emptied' : 'same';
+}
+
+/** Locations can look alike, as in two clusters. Two lineages with resources prove that they are not. */
+const isInSamePlace = (one: KnownState, other: KnownState): boolean =>
+  one.location !== undefined && one.location === other.location && (one.lineage === other.lineage || isEmptyState(one) || isEmptyState(other));
+
+/** Whether `found` is another line's state, or a whole copy of it. The halves of a split state keep its lineage, and are not. */
+export function isStateOf(other: KnownState, found: StateFacts): boolean {
+  if (isInSamePlace(other, found)) return true;
+  if (!hasSameLineage(other, found)) return false;
+  return other.resources === undefined ? other.serial === found.serial : sharedPart(other.resources, found.resources) === 1;
+}
+
+/** Whether `found` continues the state of a stack that left the plan. */
+export const continues = (retired: KnownState, found: StateFacts): boolean =>
+  isInSamePlace(retired, found) ||
+  (!isEmptyState(found) && (hasSameLineage(retired, found) || holdsMostOf(retired, found)) && compareStates(retired, found) === 'same');
+
+/** Whether destroying one state could delete a resource of the other. */
+export function mayOverlap(one: KnownState, other: KnownState): boolean {
+  if (isInSamePlace(one, other)) return true;
+  if (!hasSameLineage(one, other)) return false;
+  return one.resources === undefined || other.resources === undefined || sharedPart(one.resources, other.resources) !== 0;
+}

@@ -1,0 +1,40 @@
+/** The inputs that a stack was released with, stored in the ledger so that a destroy can pass the same values. */
+import { z } from 'zod';
+import { LockkeeperError } from '../../errors/error.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import type { StackEntry, StackInputs } from '../../model/ledger/stack-entry.ts';
+import { scalar } from '../../plan/value-forms.ts';
+import type { WorkerPorts } from '../../runtime/ports.ts';
+import { decrypt, encrypt } from '../../secrets/encryption.ts';
+import type { ResolvedStack } from './job.ts';
+
+const variables = z.object({
+  variables: z.record(z.string(), scalar),
+  secretVariables: z.array(z.string()),
+  structured: z.record(z.string(), z.object({ secrets: z.array(z.string()) })).exactOptional(),
+  backend: z.object({ config: z.array(z.union([z.string(), z.record(z.string(), z.unknown())])), secrets: z.array(z.string()) }).exactOptional(),
+});
+
+const encryptionContext = (identity: Identity): string => `variables of stack ${identityHash(identity)}`;
+
+export function sealInputs({ keys }: Pick<WorkerPorts, 'keys'>, { stack, identity, commit }: ResolvedStack): StackInputs {
+  const { tool, version, root, ...inputs } = stack;
+  return {
+    tool,
+    ...(version === undefined ? {} : { version }),
+    root,
+    commit,
+    sealed: encrypt(keys.sealing, JSON.stringify(inputs), encryptionContext(identity)),
+  };
+}
+
+/** @throws LockkeeperError SEAL_UNREADABLE if the variables were encrypted with another key. */
+export function readInputs({ keys }: Pick<WorkerPorts, 'keys'>, entry: Entry): z.infer<typeof variables> {
+  const { data } = variables.safeParse(JSON.parse(decrypt(keys.sealing, (entry.stack as StackEntry).sealed, encryptionContext(entry))));
+  if (data) return data;
+  throw new LockkeeperError({
+    code: 'SEAL_UNREADABLE',
+    message: `Cannot read the variables of ${entry.label}: they were encrypted by another version of Lockkeeper.`,
+  });
+}

@@ -1,0 +1,93 @@
+/** Decides whether a line may apply the state that its job found, and who created the resources in it. Reads only. */
+import type { Problem } from '../../errors/error.ts';
+import { together } from '../../errors/together.ts';
+import { isEmptyState, type StateFacts, stateId } from '../../model/iac/state-facts.ts';
+import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { identityHash } from '../../model/ledger/identity.ts';
+import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
+import { isScan } from '../../model/run/run-kind.ts';
+import { readRun, readRunLine } from '../../store/runs/run-store.ts';
+import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../store/tool-jobs/state-index.ts';
+import type { InspectContext } from '../inspect/context.ts';
+import { compareStates, continues, isStateOf } from './compare-states.ts';
+import { type ResolvedStack, stackLabel } from './job.ts';
+import { stateChanged, stateShared } from './state-problem.ts';
+
+type Context = Pick<InspectContext, 'ports' | 'run' | 'scope' | 'line' | 'ledger'>;
+
+/** Where the resources in a state come from: the stack's `own` entry, the entry of the root before it moved, nobody (`empty`) or somebody else. */
+export type StateOrigin = { readonly is: 'own' | 'empty' | 'foreign' } | { readonly is: 'moved'; readonly from: StateHolder };
+
+const stateOf = ({ stack }: Entry): ReturnType<typeof knownState> => knownState(stack as StackEntry);
+
+/** Orders entries by when their state was last accepted. */
+export const stateSequence = ({ stack, sequence }: Entry): string => stack?.seen?.sequence ?? sequence;
+
+const hasRun = ({ stack, cleanAt, updatedBy }: Entry): boolean => (stack?.seen ?? cleanAt ?? updatedBy) !== undefined;
+
+/** The stack that the line applied last. It is not `own` after a change of path, workspace or `backend_config`. */
+export function latestStack(ledger: LedgerLine | undefined, own: Entry | undefined): Entry | undefined {
+  const others = (ledger?.entries ?? []).filter((one) => one.stack && !one.orphan && (!own || identityHash(one) !== identityHash(own)));
+  return [...others, ...(own ? [own] : [])]
+    .filter(hasRun)
+    .sort((a, b) => (stateSequence(a) < stateSequence(b) ? -1 : 1))
+    .at(-1);
+}
+
+/** Whether the entry's recorded state needs no new judgment. An orphan's state may have passed to another line. */
+export const isSettled = (ledger: LedgerLine | undefined, own: Entry | undefined): boolean =>
+  own?.stack?.seen !== undefined && !own.orphan && !own.stack.unverified && latestStack(ledger, own) === own;
+
+export const isRecordedState = (own: Entry | undefined, found: StateFacts): boolean =>
+  own?.stack?.seen !== undefined && stateId(own.stack.seen) === stateId(found);
+
+/** @param own the stack's entry, if the line has one or is about to inherit one. */
+export async function judgeState(job: Context, resolved: ResolvedStack, own: Entry | undefined, found: StateFacts): Promise<StateOrigin | Problem> {
+  const { ports, run, scope, line, ledger } = job;
+  // An adopted state may belong to a line that an earlier version recorded, which shows only once that line has run again.
+  if (own?.createdBy !== 'adopted' && isSettled(ledger, own) && isRecordedState(own, found)) return { is: 'own' };
+  const others = isScan(run.kind) ? [] : await readStateHolders(ports, stateKeys(found, scope), resolved.identity);
+  const shared = await findSharing(job, resolved, own, found, others);
+  if (shared) return shared;
+  const latest = latestStack(ledger, own);
+  const change = latest && compareStates(stateOf(latest), found);
+  if (latest && change === 'same') return latest === own ? { is: 'own' } : { is: 'moved', from: { scope, line: line.spec.id, entry: latest } };
+  if (latest && change && change !== 'same' && change !== 'unrelated' && (latest === own || !(await isFromOtherScope(job, latest))))
+    return stateChanged(run, latest.takenFrom ?? line.spec.id, stackLabel(resolved.stack), change);
+  const candidates = others.filter(({ entry }) => continues(stateOf(entry), found)).sort((a, b) => (stateSequence(a.entry) < stateSequence(b.entry) ? 1 : -1));
+  for (const from of candidates) if (await isRetired(job, from)) return { is: 'moved', from };
+  return { is: isEmptyState(found) ? 'empty' : 'foreign' };
+}
+
+/** Refuses a state that another line declares. Of two lines that already share one, the line that created its resources goes on. */
+export async function findSharing(
+  job: Context,
+  { stack }: ResolvedStack,
+  own: Entry | undefined,
+  found: StateFacts,
+  others: readonly StateHolder[],
+): Promise<Problem | undefined> {
+  const isContinued = own !== undefined && own.cleanAt !== undefined && !own.orphan && compareStates(stateOf(own), found) === 'same';
+  const yields = ({ createdBy, stack: other }: Entry): boolean =>
+    isContinued && ((own.createdBy === 'lockkeeper' && createdBy === 'adopted') || other?.seen === undefined);
+  const sharing = others.filter(({ entry }) => isStateOf(stateOf(entry), found) && !yields(entry));
+  const retired = await together(sharing.map((holder) => isRetired(job, holder)));
+  const rival = sharing.find((_, at) => !retired[at]);
+  return rival && stateShared(job.run, stackLabel(stack), rival);
+}
+
+/** Whether the holder's line no longer declares it. Only a line of the same repository, environment and scope may take its state over. */
+async function isRetired({ ports, run, scope, line }: Context, holder: StateHolder): Promise<boolean> {
+  if (holder.scope !== scope && holder.scope !== run.predecessor) return holder.entry.orphan === true && withoutPlan(holder.scope) === withoutPlan(scope);
+  if (holder.line === line.spec.id) return true;
+  const declaring = await readRunLine(ports.table, run.id, holder.line);
+  if (!declaring?.spec.stack) return true;
+  const { path } = declaring.spec.params;
+  return holder.entry.orphan === true || (typeof path === 'string' && !path.includes('${') && path !== holder.entry.stack?.root.path);
+}
+
+/** A pull request takes over its branch's entries. A workspace or key that contains the scope's name then rightly selects a new state. */
+async function isFromOtherScope({ ports, run }: Context, entry: Entry): Promise<boolean> {
+  const recordedIn = entry.stack?.seen?.scope ?? (await readRun(ports.table, entry.updatedBy ?? entry.run))?.scope;
+  return recordedIn !== undefined && recordedIn !== run.scope;
+}

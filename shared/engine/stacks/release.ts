@@ -1,0 +1,37 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type Entry, entryOf } from '../../model/ledger/entry.ts';
+import type { StackEntry } from '../../model/ledger/stack-entry.ts';
+import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
+import { relistState } from './accept-state.ts';
+import { seenState } from './entry.ts';
+import { sealSecrets } from './former-secrets.ts';
+import { readInputs, sealInputs } from './inputs.ts';
+import { type StackApplyContext, saveEntry } from './record.ts';
+
+/**
+ * Records a release that runs no tool, because a destroy has to see its commit and variables: `prevent_destroy` plans no change. Repeating a
+ * release writes nothing, so that it does not make other approvals stale.
+ */
+export async function recordRelease(job: StackApplyContext): Promise<void> {
+  const { ports, hand, guard } = job;
+  const entry = entryOf(job.ledger, hand.identity) as Entry;
+  if (isReleased(job, entry)) return;
+  const { version: _version, before: _before, secrets: _secrets, baseline, ...stack } = entry.stack as StackEntry;
+  const found = hand.given.seen;
+  const next: StackEntry = {
+    ...stack,
+    ...sealInputs(ports, hand),
+    ...sealSecrets(job, hand),
+    ...(found && { seen: seenState(job, found) }),
+    ...(baseline && { baseline: { commit: stack.commit, ...baseline } }),
+  };
+  await relistState(job, found);
+  guard.beforeWrite(ports.timing.storeTimeout);
+  await saveEntry(job, { ...entry, stack: next });
+}
+
+function isReleased({ ports, hand }: StackApplyContext, entry: Entry): boolean {
+  const { tool, version, root, commit, sealed } = entry.stack as StackEntry;
+  if (commit !== hand.commit || encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return false;
+  return isDeepStrictEqual({ tool, ...(version === undefined ? {} : { version }), root, ...readInputs(ports, entry) }, hand.stack);
+}

@@ -1,0 +1,51 @@
+/** Refusals that concern a stack's state, each with a way forward. */
+import type { Problem } from '../../errors/error.ts';
+import type { Run } from '../../model/run/run.ts';
+import { runScope } from '../../model/run/run-scope.ts';
+import { scopeFlagsOf, shellQuote } from '../../model/run/suggested-commands.ts';
+import { type StateHolder, withoutPlan } from '../../store/tool-jobs/state-index.ts';
+import { ownerText } from '../inspect/ownership-conflict.ts';
+import type { StateChange } from './compare-states.ts';
+
+export const forgetCommand = (line: string, run: Run): string => `\`lockkeeper forget ${shellQuote(line)}${scopeFlagsOf(run)}\``;
+
+export type RefusedChange = Exclude<StateChange, 'same' | 'unrelated'>;
+
+const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy: string]>> = {
+  emptied: ['is empty, but it had resources when Lockkeeper last applied it', 'If they still exist, restore the state and run again.'],
+  missing: ['is empty, and is not the one that Lockkeeper last applied', 'Correct the backend or workspace, or copy the state there, and run again.'],
+  outdated: ['is an older copy of the one that Lockkeeper last applied', 'Copy the current state there, or correct the backend, and run again.'],
+  different: ['has other resources than the one that Lockkeeper last applied', 'Correct the backend or workspace, or restore the state, and run again.'],
+};
+
+/** @param line the line that holds the entry. */
+export function stateChanged(run: Run, line: string, label: string, change: RefusedChange): Problem {
+  const [finding, remedy] = findings[change];
+  return {
+    code: 'STATE_CHANGED',
+    message: `The state of ${label} ${finding}. Nothing was changed.`,
+    hint: `${remedy} To stop managing the earlier resources instead, run ${forgetCommand(line, run)}.`,
+    details: { change },
+  };
+}
+
+export function stateShared(run: Run, label: string, { scope, line, entry }: StateHolder): Problem {
+  const isSameScope = scope === runScope(run);
+  const other = isSameScope ? `line ${line} (${entry.label})` : ownerText({ scope, line });
+  const mayHaveMoved = withoutPlan(scope) === withoutPlan(runScope(run));
+  const moved = isSameScope ? ` If it replaces line ${line}, remove that line.` : ' If it moved from that plan, apply that plan without its line first.';
+  return {
+    code: 'OWNED_BY_OTHER_SCOPE',
+    message: `${label} uses the same state as ${other}. Nothing was changed.`,
+    hint: `Give this line its own backend key or workspace.${mayHaveMoved ? moved : ''}`,
+    details: { key: entry.key, owner: { scope, line } },
+  };
+}
+
+/** @param addresses as a list for display. */
+export const deletesExisting = (label: string, addresses: string): Problem => ({
+  code: 'STATE_CHANGED',
+  message: `The first apply of ${label} would delete resources that were in its state before: ${addresses}. Nothing was changed.`,
+  hint: 'If the state belongs to another root, correct the backend. Otherwise declare these resources, or remove them with the tool, and run again.',
+  details: { change: 'existing' },
+});

@@ -1,0 +1,239 @@
+/** A stack is its state: what a destroy uses, and what happens when the state changes, moves or is shared. */
+import { describe, expect, test } from 'vitest';
+import { answer, putPolicy } from '../../../test/support/harness/approvals.ts';
+import { commitOf } from '../../../test/support/harness/harness.ts';
+import { createStackHarness, type StackHarness, stackLine, stacksPolicy } from '../../../test/support/harness/stacks.ts';
+import { type FakeState, toolFailed } from '../../../test/support/ports/fake-stacks.ts';
+import type { Problem } from '../../errors/error.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
+import type { Run } from '../../model/run/run.ts';
+import { present } from '../../ports/condition.ts';
+
+type Command = Parameters<StackHarness['harness']['command']>[0];
+const production = { environment: 'production', scope: 'main' };
+const preview = { scope: 'pr-7', branch: 'feat-7' };
+const prune = { intent: 'prune', options: { busy: 'fail', confirmed: true } } as const;
+
+function open(where: Partial<Command> = preview) {
+  const self = createStackHarness();
+  const { harness } = self;
+  self.checksNewStates = true;
+  let count = 0;
+  async function command(more: Partial<Command>, approves = true): Promise<Run> {
+    const id = await harness.command({ commit: `c${count}`, ...where, ...more });
+    await harness.quiet();
+    const run = await harness.run(id);
+    return run.phase === 'awaiting' && approves ? answer(harness, run) : run;
+  }
+  function apply(lines: readonly object[], more: Partial<Command> = {}, approves = true): Promise<Run> {
+    harness.pull(7, `c${++count}`, lines);
+    return command(more, approves);
+  }
+  const problem = async (run: Run): Promise<Problem | undefined> => (await harness.report(run.id)).lines.find((line) => line.problem)?.problem;
+  const ledger = () => harness.memory.items().filter(({ sk }) => sk.startsWith('LEDGER#'));
+  const entries = (): Entry[] => ledger().flatMap((item) => item['entries'] as Entry[]);
+  const destroy = (more: Partial<Command> = {}): Promise<Run> => command({ intent: 'destroy', ...more });
+  const live = (key?: string): string[] => [...self.state(key).live.keys()];
+  return { self, harness, command, apply, destroy, problem, ledger, entries, live };
+}
+
+const empty = (lineage: string): FakeState => ({ lineage, serial: 0, recorded: new Map(), live: new Map() });
+const copyOf = (state: FakeState, more: Partial<FakeState> = {}): FakeState => ({ ...state, recorded: new Map(state.recorded), ...more });
+function filled(lineage: string, address: string): FakeState {
+  return { lineage, serial: 3, recorded: new Map([[address, '1']]), live: new Map([[address, '1']]) };
+}
+const net = stackLine('net', { a: '1' });
+
+describe.each([
+  ['without approval', preview],
+  ['with approval', production],
+])('%s', (_, where) => {
+  test.each([{}, { when_changed: true }])('a destroy uses the commit of a release that changed nothing (%j)', async (more) => {
+    const { apply, entries } = open(where);
+    await apply([{ ...net, ...more }]);
+    expect((await apply([{ ...net, ...more }])).outcome).toBe('complete');
+    expect(entries()).toMatchObject([{ stack: { commit: commitOf('c2') } }]);
+  });
+
+  test('a destroy does not use a commit whose apply failed', async () => {
+    const { self, apply, destroy, entries, live } = open(where);
+    await apply([net]);
+    self.breaksAfter = 1;
+    expect((await apply([stackLine('net', { a: '1', b: '1', c: '1' })])).outcome).not.toBe('complete');
+    self.breaksAfter = undefined;
+    expect(entries()).toMatchObject([{ stack: { commit: commitOf('c1') } }]);
+    await destroy();
+    expect([self.runner.began.at(-1)?.work.variables, live()]).toEqual([{ a: '1' }, []]);
+  });
+
+  test.each<[string, (state: FakeState) => FakeState]>([
+    ['emptied', (state) => ({ ...state, recorded: new Map(), live: new Map() })],
+    ['missing', () => empty('new')],
+    ['different', () => filled('other', 'thing.a')],
+  ])('a state that is %s stops the apply, and the commit is not recorded', async (change, next) => {
+    const { self, apply, problem, entries } = open(where);
+    await apply([net]);
+    self.states.set('infra/net', next(self.state()));
+    const { serial } = self.state();
+    expect(await problem(await apply([stackLine('net', { a: '2' })]))).toMatchObject({ code: 'STATE_CHANGED', details: { change } });
+    expect([self.state().serial, entries()[0]?.stack?.commit]).toEqual([serial, commitOf('c1')]);
+  });
+
+  test('a line that selects an empty state is refused until the state is copied there', async () => {
+    const { self, apply, command, destroy, problem, live } = open(where);
+    await apply([net]);
+    const moved = [{ ...net, workspace: 'new' }];
+    expect(await problem(await apply(moved))).toMatchObject({ code: 'STATE_CHANGED', hint: expect.stringContaining('lockkeeper forget net') });
+    expect(live('infra/net#new')).toEqual([]);
+    self.states.set('infra/net#new', copyOf(self.state(), { lineage: 'migrated', ids: self.state().lineage }));
+    expect((await apply(moved)).outcome).toBe('complete');
+    await command(prune);
+    expect(live()).toEqual(['thing.a']);
+    await destroy();
+    expect(live()).toEqual([]);
+  });
+
+  test('an older copy of the state is refused', async () => {
+    const { self, apply, problem } = open(where);
+    await apply([net]);
+    self.states.set('infra/net#new', copyOf(self.state()));
+    const grown = stackLine('net', { a: '1', b: '1' });
+    await apply([grown]);
+    expect(await problem(await apply([{ ...grown, workspace: 'new' }]))).toMatchObject({ details: { change: 'outdated' } });
+  });
+
+  test.each([true, false])('a second line on one state is refused (state empty: %s)', async (isEmpty) => {
+    const { self, apply, problem, live } = open(where);
+    self.states.set('infra/app', self.state());
+    if (!isEmpty) await apply([net]);
+    expect(await problem(await apply([net, stackLine('app', { b: '1' })]))).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE' });
+    expect(live().length).toBeLessThan(2);
+    expect(self.state().serial).toBe(live().length);
+  });
+
+  test('a first apply deletes nothing that was in the state', async () => {
+    const { self, apply, problem, live, entries } = open(where);
+    self.states.set('infra/net', filled('other', 'thing.old'));
+    expect(await problem(await apply([net]))).toMatchObject({ code: 'STATE_CHANGED', message: expect.stringContaining('thing.old') });
+    expect([live(), entries()]).toEqual([['thing.old'], []]);
+  });
+
+  test('a root that moves and moves back survives each prune, and is destroyed in the end', async () => {
+    const { self, apply, command, destroy, live } = open(where);
+    self.states.set('infra/app', self.state());
+    for (const lines of [[stackLine('net', { a: '1', b: '1' })], [stackLine('app', { a: '1' })], [net]]) expect((await apply(lines)).outcome).toBe('complete');
+    await command(prune);
+    expect(live()).toEqual(['thing.a']);
+    await destroy();
+    expect(live()).toEqual([]);
+  });
+
+  test('a destroy refuses a state that was replaced', async () => {
+    const { self, apply, destroy, problem, live } = open(where);
+    await apply([net]);
+    self.states.set('infra/net', filled('other', 'thing.a'));
+    expect(await problem(await destroy())).toMatchObject({ code: 'STATE_CHANGED' });
+    expect(live()).toEqual(['thing.a']);
+  });
+
+  test('an entry of an earlier version is checked by its lineage, and then applies and destroys', async () => {
+    const { self, harness, apply, destroy, problem, ledger, live } = open(where);
+    await apply([net]);
+    for (const item of ledger()) {
+      const entries = (item['entries'] as Entry[]).map(({ stack: { seen: _seen, fresh: _fresh, ...stack } = {}, ...entry }) => ({ ...entry, stack }));
+      await harness.memory.table.write(item, { set: { entries } }, present);
+    }
+    const state = self.state();
+    self.states.set('infra/net', empty('new'));
+    expect(await problem(await apply([net]))).toMatchObject({ code: 'STATE_CHANGED' });
+    self.states.set('infra/net', state);
+    expect((await destroy()).outcome).toBe('complete');
+    expect(live()).toEqual([]);
+  });
+});
+
+test('a destroy does not use a commit that was never approved', async () => {
+  const { apply, entries } = open(production);
+  await apply([net]);
+  expect((await apply([stackLine('net', { a: '2' })], {}, false)).phase).toBe('awaiting');
+  expect(entries()).toMatchObject([{ stack: { commit: commitOf('c1') } }]);
+});
+
+test('a preview cannot take the state of production, even one that production no longer declares', async () => {
+  const { self, apply, problem, live } = open(production);
+  self.states.set('infra/app', self.state());
+  await apply([net]);
+  await apply([stackLine('web', {})]);
+  const run = await apply([stackLine('app', { a: '2' })], { ...preview, environment: 'preview' });
+  expect(await problem(run)).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE', message: expect.stringContaining('production') });
+  expect([live(), self.state().live.get('thing.a')]).toEqual([['thing.a'], '1']);
+});
+
+test('a state that another line has claimed but not yet filled is refused to a second scope', async () => {
+  const { self, apply, problem } = open(production);
+  self.states.set('infra/app', self.state());
+  await apply([stackLine('net', {})]);
+  expect(await problem(await apply([stackLine('app', { a: '1' })], { ...preview, environment: 'preview' }))).toMatchObject({ code: 'OWNED_BY_OTHER_SCOPE' });
+});
+
+test('a destroy removes the stack from the index of states', async () => {
+  const { harness, apply, destroy } = open();
+  const listed = (): unknown[] => harness.memory.items().flatMap(({ pk, stacks }) => (pk.startsWith('STATE#') ? stacks : []));
+  await apply([net]);
+  await apply([stackLine('net', { b: '1' })]);
+  expect(listed()).toHaveLength(3);
+  await destroy();
+  expect(listed()).toEqual([]);
+});
+
+test('the halves of a split state are separate stacks', async () => {
+  const { self, apply } = open();
+  await apply([stackLine('net', { a: '1', b: '1' })]);
+  self.states.set('infra/app', { ...filled(self.state().lineage, 'thing.b') });
+  for (const part of [self.state().live, self.state().recorded]) part.delete('thing.b');
+  expect((await apply([stackLine('app', { b: '1' }), net])).outcome).toBe('complete');
+});
+
+test('an undo of the run that moved a root keeps its resources', async () => {
+  const { self, apply, command, live } = open();
+  self.states.set('infra/app', self.state());
+  await apply([net]);
+  const moved = await apply([stackLine('app', { a: '1' })]);
+  await command({ intent: 'prune', options: { ...prune.options, undo: moved.id } });
+  expect(live()).toEqual(['thing.a']);
+});
+
+test('a stack is kept once it has imported a resource', async () => {
+  const { self, apply, destroy, live } = open();
+  await apply([net]);
+  const changes = [{ address: 'thing.old', type: 'thing', actions: ['import' as const], paths: [] }];
+  self.instead = () => ({ format: 1, words: '', did: 'applied', changes, differs: [], outputs: {}, resources: [] });
+  await apply([net]);
+  self.instead = undefined;
+  await destroy();
+  expect(live()).toEqual(['thing.a']);
+});
+
+test('a state that keeps changing fails the line after a few jobs', async () => {
+  const { self, apply, problem } = open();
+  self.instead = () => ({ format: 1, words: '', ...toolFailed('state-unexpected'), seen: { resources: [], providers: [] } });
+  expect(await problem(await apply([net]))).toMatchObject({ code: 'TOOL_FAILED' });
+  expect(self.jobs()).toHaveLength(4);
+});
+
+test('jobs mask the earlier values of a secret, up to the destroy; unmerged code does not receive them', async () => {
+  const { self, harness, apply, destroy } = open(production);
+  const lastMask = (): readonly string[] | undefined => self.runner.began.at(-1)?.work.mask.toSorted();
+  const values = ['CANARY-1', 'CANARY-2', 'CANARY-3'];
+  for (const value of values) {
+    harness.secrets.set('K', value);
+    await apply([stackLine('net', { a: { secret: 'env://K' } })]);
+  }
+  expect(lastMask()).toEqual(values);
+  putPolicy(harness, stacksPolicy({}, { plan_on_pull_request: true }));
+  await apply([net], { intent: 'plan', options: { busy: 'fail', afterMerge: true } });
+  expect(lastMask()).toEqual([]);
+  await destroy();
+  expect(lastMask()).toEqual(values);
+  expect(JSON.stringify([harness.memory.items(), harness.logged])).not.toContain('CANARY');
+});

@@ -1,0 +1,49 @@
+import { sha256 } from '../../json/sha256.ts';
+
+/** What identifies a tool's state, as a job found it. Holds digests only, because backend settings and resource ids can be private. */
+export interface StateFacts {
+  /** Digest of the backend settings and the workspace. Absent if no known setting selects the state. */
+  readonly location?: string;
+  /** Absent if there is no state. For Pulumi, when the stack's root resource was created. */
+  readonly lineage?: string;
+  readonly serial?: number;
+  /** The lowest {@link maxSampled} marks of the managed resources, sorted. The same rule on both sides makes two samples comparable. */
+  readonly resources: readonly string[];
+  /** Digests of the provider configurations that the resources need. */
+  readonly providers: readonly string[];
+}
+
+export const maxSampled = 100;
+
+/** Starts the mark of a resource whose id does not tell it from one in another state. Sorts after all others. */
+const anonymous = '~';
+
+export const shortDigest = (parts: unknown): string => sha256(JSON.stringify(parts)).slice(0, 12);
+
+export interface StateResource {
+  readonly address: string;
+  /** The provider's ids, without any that holds a secret. */
+  readonly ids: readonly string[];
+  readonly provider: string;
+}
+
+export function sampleResources(all: readonly StateResource[]): Pick<StateFacts, 'resources' | 'providers'> {
+  const markOf = ({ address, ids }: StateResource): string =>
+    ids.some((id) => !['', '-', '0', 'none'].includes(id)) ? shortDigest([address, ids]) : anonymous + shortDigest(address);
+  const lowest = (marks: readonly string[]): string[] => [...new Set(marks)].sort().slice(0, maxSampled);
+  return { resources: lowest(all.map(markOf)), providers: lowest(all.map(({ provider }) => shortDigest(provider))) };
+}
+
+export const isEmptyState = ({ resources }: { readonly resources?: readonly string[] }): boolean => resources?.length === 0;
+
+export const isDistinctive = (mark: string): boolean => !mark.startsWith(anonymous);
+
+/** Changes when the engine has to judge a state again. An empty state's lineage is left out: a backend may invent one whenever it is opened. */
+export const stateId = (facts: StateFacts): string => shortDigest([facts.location, isEmptyState(facts) ? 'empty' : (facts.lineage ?? 'unknown')]);
+
+/** The part of `recorded` that `found` still has, from 0 to 1. Undefined if the samples allow no answer. */
+export function sharedPart(recorded: readonly string[], found: readonly string[]): number | undefined {
+  const last = found.length < maxSampled ? undefined : found.at(-1);
+  const comparable = recorded.filter((mark) => last === undefined || mark <= last);
+  return comparable.length === 0 ? undefined : comparable.filter((mark) => found.includes(mark)).length / comparable.length;
+}

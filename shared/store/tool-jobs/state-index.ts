@@ -1,0 +1,122 @@
+/**
+ * Finds the stacks that may use a state, across the installation. An item only names identities. Their claims lead to the ledger entries, which
+ * decide, so a stale name is harmless and a transfer needs no update.
+ */
+import { together } from '../../errors/together.ts';
+import { isDistinctive, shortDigest } from '../../model/iac/state-facts.ts';
+import { type Entry, entryOf } from '../../model/ledger/entry.ts';
+import { type Identity, identityHash } from '../../model/ledger/identity.ts';
+import { type KnownState, knownState } from '../../model/ledger/stack-entry.ts';
+import { absent, equal } from '../../ports/condition.ts';
+import type { Key } from '../../ports/table.ts';
+import { assertReadableItem, isRecord } from '../../table/damaged.ts';
+import { inBatches } from '../../table/in-batches.ts';
+import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { type Writer, write } from '../../table/write.ts';
+import { readClaim } from '../lease/claim.ts';
+import type { LeasePorts } from '../lease/lease.ts';
+import { readLedger, readLedgerLine } from '../ledger/ledger-line.ts';
+
+/** A stack's entry and the line that owns it. `scope` is a scope key. */
+export interface StateHolder {
+  readonly scope: string;
+  readonly line: string;
+  readonly entry: Entry;
+}
+
+const indexKey = (...parts: readonly string[]): Key => ({ pk: `STATE#${shortDigest(parts)}`, sk: 'STATE' });
+
+/** Equal for the scopes of one repository that differ only in their plan. */
+export const withoutPlan = (scope: string): string => scope.split('#').toSpliced(1, 1).join('#');
+
+/** A migration can change both location and lineage, so a state is also listed under one of its resources. Ids repeat between environments. */
+export function stateKeys({ location, lineage, resources = [] }: KnownState, scope: string): Key[] {
+  const resource = resources.find(isDistinctive);
+  return [
+    ...(location === undefined ? [] : [indexKey('location', location)]),
+    ...(lineage === undefined ? [] : [indexKey('lineage', lineage)]),
+    ...(resource === undefined ? [] : [indexKey('resource', withoutPlan(scope), resource)]),
+  ];
+}
+
+interface Listing {
+  readonly stacks: readonly Identity[];
+  readonly writeId?: string;
+}
+
+async function readListing({ table }: Writer, key: Key): Promise<Listing> {
+  const item = await table.get(key);
+  if (!item) return { stacks: [] };
+  assertReadableItem(item, `The state index ${item.pk}`, 1, ({ stacks }) => Array.isArray(stacks) && stacks.every(isRecord));
+  return item as unknown as Listing;
+}
+
+async function saveListing(ports: Writer, key: Key, { writeId }: Listing, stacks: readonly Identity[]): Promise<boolean> {
+  const put = { stacks: stacks.map(({ adapter, account, key: name }) => ({ adapter, account, key: name })) };
+  return (await write(ports, key, stacks.length === 0 ? { delete: true } : { put }, writeId === undefined ? absent : equal('writeId', writeId))).won;
+}
+
+export async function readHolder(ports: LeasePorts, identity: Identity): Promise<StateHolder | undefined> {
+  const claim = await readClaim(ports, identity);
+  const entry = claim && entryOf(await readLedgerLine(ports.table, claim.scope, claim.line), identity);
+  return claim && entry && { scope: claim.scope, line: claim.line, entry };
+}
+
+async function holdersExcept(ports: LeasePorts, stacks: readonly Identity[], own: Identity): Promise<StateHolder[]> {
+  const others = new Map(stacks.map((one) => [identityHash(one), one]));
+  others.delete(identityHash(own));
+  return (await inBatches([...others.values()], (one) => readHolder(ports, one))).filter((holder) => holder !== undefined);
+}
+
+/** The other stacks that are listed under any of the keys. */
+export async function readStateHolders(ports: LeasePorts, keys: readonly Key[], own: Identity): Promise<StateHolder[]> {
+  const listed = (await together(keys.map((key) => readListing(ports, key)))).flatMap(({ stacks }) => stacks);
+  return holdersExcept(ports, listed, own);
+}
+
+/**
+ * Lists a stack under each key by compare-and-swap. Save its entry first: of two lines that start on one state, the second then sees the first.
+ * @param refuse given the stacks that are listed already, returns a reason not to join them.
+ */
+export async function listStack<Refusal>(
+  ports: LeasePorts,
+  keys: readonly Key[],
+  own: Identity,
+  refuse?: (others: readonly StateHolder[]) => Promise<Refusal | undefined>,
+): Promise<Refusal | undefined> {
+  for (const key of keys) {
+    for (let isListed = false; !isListed; ) {
+      const listing = await readListing(ports, key);
+      if (listing.stacks.some((one) => identityHash(one) === identityHash(own))) break;
+      const others = await holdersExcept(ports, listing.stacks, own);
+      const refusal = await refuse?.(others);
+      if (refusal !== undefined) return refusal;
+      isListed = await saveListing(ports, key, listing, [...others.map(({ entry }) => entry), own]);
+    }
+  }
+  return undefined;
+}
+
+/** Tidies up once. If another write comes first, that write or a later one drops the name. */
+export async function unlistStack(ports: Writer, keys: readonly Key[], own: Identity): Promise<void> {
+  await together(
+    keys.map(async (key) => {
+      const listing = await readListing(ports, key);
+      const others = listing.stacks.filter((one) => identityHash(one) !== identityHash(own));
+      if (others.length < listing.stacks.length) await saveListing(ports, key, listing, others);
+    }),
+  );
+}
+
+/** Lists the stacks that earlier versions recorded, once per repository. Needs the `repo` index, which line workers cannot read. */
+export async function listEarlierStacks(ports: LeasePorts, repository: string): Promise<void> {
+  const done = indexKey('listed', repository);
+  if (await ports.table.get(done)) return;
+  const heads = await ports.table.list({ index: 'repo', partition: repository, prefix: 'scope#' });
+  await inBatches(heads, async ({ address }) => {
+    const scope = scopeKey(address as ScopeAddress);
+    for (const entry of (await readLedger(ports.table, scope)).flatMap(({ entries }) => entries))
+      if (entry.stack) await listStack(ports, stateKeys(knownState(entry.stack), scope), entry);
+  });
+  await write(ports, done, { put: { stacks: [] } }, absent);
+}
