@@ -12,10 +12,11 @@ export function summarizeAbandonedJob({ run, token, purpose }: ToolRecord, ended
   if (outcome.did === 'planned') return { ...left, did: outcome.did };
   // Only a job that got past the check of its state reports on a state that the engine accepted.
   if (outcome.did === 'failed' && outcome.cause === 'state-unexpected') return undefined;
+  const isStale = outcome.did === 'failed' && outcome.cause === 'state-moved';
   const changes = outcome.did === 'applied' ? outcome.changes : (outcome.planned?.changes ?? []);
   const state = {
     ...(outcome.state && { state: outcome.state }),
-    ...(outcome.seen && { seen: outcome.seen }),
+    ...(outcome.seen && !isStale && { seen: outcome.seen }),
     ...(hasImports(changes) && { imported: true as const }),
   };
   if (outcome.did === 'applied') {

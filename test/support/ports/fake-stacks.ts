@@ -91,9 +91,10 @@ function run(self: FakeStacks, work: ToolWork): ToolOutcome {
   return answered(applied(self, work, state, plan, desiredOf(work)));
 }
 
-function isUnexpected({ checksNewStates }: FakeStacks, { do: command, expects }: ToolWork, found: StateFacts): boolean {
+function isUnexpected({ checksNewStates }: FakeStacks, { do: command, expects, approved }: ToolWork, found: StateFacts): boolean {
   const isNew = expects === 'none' && isEmptyState(found);
-  return command !== 'plan' && expects !== stateId(found) && (checksNewStates || !isNew);
+  const isStale = command === 'apply' && approved?.state === undefined && found.serial !== undefined;
+  return command !== 'plan' && !isStale && expects !== stateId(found) && (checksNewStates || !isNew);
 }
 
 /** A state that is stored under several keys has the location of the first. */
