@@ -26,6 +26,7 @@ export const runRequest = commandRecord
     reconcile: true,
     recreate: true,
     only: true,
+    orphans: true,
     confirmed: true,
     said: true,
     freeze: true,
@@ -39,6 +40,7 @@ export const runRequest = commandRecord
   .refine(({ intent, to }) => (intent === 'move') === (to !== undefined), { path: ['to'], error: 'is required for the move intent and not allowed otherwise' })
   .refine(({ to, as, only }) => as === undefined || (to !== undefined && only !== undefined), { path: ['as'], error: 'requires a move of one line' })
   .refine(({ intent, confirmed }) => confirmed || (intent !== 'forget' && intent !== 'move'), { path: ['confirmed'], error: 'is required for this intent' })
+  .refine(({ intent, orphans }) => orphans === undefined || intent === 'forget', { path: ['orphans'], error: 'requires the forget intent' })
   // A plan needs no mapped caller, so it must not carry an override.
   .refine(({ intent, said }) => said === undefined || intent === 'apply', { path: ['said'], error: 'requires the apply intent' });
 export type RunRequest = z.infer<typeof runRequest>;

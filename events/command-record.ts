@@ -44,6 +44,8 @@ export const commandRecord = z.strictObject({
   recreate: z.array(name).min(1).optional(),
   /** Restricts a prune, forget, move or scan to one line. */
   only: name.optional(),
+  /** Restricts a forget to orphans. */
+  orphans: z.literal(true).optional(),
   /** Performs the prune or recovery instead of previewing it. */
   confirmed: z.literal(true).optional(),
   /** A line command, recorded before the run starts. */

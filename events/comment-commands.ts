@@ -68,6 +68,7 @@ export interface HandoverComment {
   readonly verb: 'forget' | 'move';
   readonly line?: string;
   readonly all?: true;
+  readonly orphans?: true;
   readonly to?: string;
   readonly as?: string;
   readonly plan?: string;
@@ -84,7 +85,12 @@ export function parseHandoverComment(body: string): HandoverComment | undefined 
   const words = [...rest.matchAll(/'([^']*)'|--\w+(?==)|=?(\S+)/g)].map(([whole, quoted, bare]) => quoted ?? bare ?? whole);
   const given: Record<string, string | true> = {};
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    const [field, value] = word === '--all' ? ['all', true as const] : flags.includes(word) ? [word.slice(2), words.shift() ?? ''] : ['line', word];
+    const [field, value] =
+      word === '--all' || (word === '--orphans' && verb === 'forget')
+        ? [word.slice(2), true as const]
+        : flags.includes(word)
+          ? [word.slice(2), words.shift() ?? '']
+          : ['line', word];
     if (field in given || (value !== true && !/^[^-].{0,511}$/.test(value))) return { verb };
     given[field] = value;
   }

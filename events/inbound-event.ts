@@ -84,7 +84,14 @@ const decision = z.strictObject({ verdict: z.enum(['approve', 'reject']), digest
 const commentCommand = z.strictObject({ verb: z.enum(['withdraw', 'cancel', 'undo', 'retry']), of: names, restore: z.literal(true).optional() });
 
 /** With neither `line` nor `all`, the arguments were invalid. */
-const handover = prune.extend({ verb: z.enum(['forget', 'move']), to: names.optional(), as: names.optional(), plan: names.optional(), env: names.optional() });
+const handover = prune.extend({
+  verb: z.enum(['forget', 'move']),
+  orphans: z.literal(true).optional(),
+  to: names.optional(),
+  as: names.optional(),
+  plan: names.optional(),
+  env: names.optional(),
+});
 
 /**
  * A `/lockkeeper` comment on a pull request: a line command (`said`), a prune, a decision (`answered`), a withdraw, cancel or undo (`wished`),

@@ -6,6 +6,7 @@ import { controlMessage } from './control-message.ts';
 import { checkRunPayload, checkSuitePayload, deploymentStatusPayload, issueCommentPayload, issuesPayload, pullRequestPayload, pushPayload } from './github.ts';
 import { inboundEvent } from './inbound-event.ts';
 import { lineMessage } from './line-message.ts';
+import { retireCommand } from './retire-command.ts';
 import { blockActions } from './slack.ts';
 import { slackClick } from './slack-click.ts';
 
@@ -42,6 +43,9 @@ const strict = {
   'command-intake-said': commandRecord,
   'command-intake-freeze': commandRecord,
   'command-intake-drift': commandRecord,
+  'command-intake-move': commandRecord,
+  'command-intake-retire': retireCommand,
+  'intake-comment-handover': inboundEvent,
   'slack-click': slackClick,
 };
 const foreign = {

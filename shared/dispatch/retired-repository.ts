@@ -27,7 +27,7 @@ const emptyCodeHost: CodeHost = {
   async archive({ id }) {
     throw new LockkeeperError({
       code: 'PLAN_MISSING',
-      message: 'The stack cannot be destroyed, because its source was in the deleted repository.',
+      message: 'The repository was deleted.',
       hint: `Destroy it with its own tool from a copy of the source, then run \`lockkeeper retire ${id} --forget\`.`,
     });
   },

@@ -90,7 +90,7 @@ export type RecordDecision = (store: Store, ...request: Parameters<typeof submit
 
 export interface StartRequest extends Selector, Pick<Invocation, 'wait' | 'waitTimeout' | 'to' | 'as'> {
   readonly intent: RunCommand;
-  readonly options: Pick<RunOptions, 'only' | 'confirmed'> & { readonly reconcile: boolean; readonly recreate?: string[] };
+  readonly options: Pick<RunOptions, 'only' | 'orphans' | 'confirmed'> & { readonly reconcile: boolean; readonly recreate?: string[] };
   /** An adopt, accept, reconcile, recreate or confirm command to record first. */
   readonly lineCommand?: LineCommandRequest | undefined;
 }

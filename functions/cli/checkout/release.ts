@@ -119,6 +119,8 @@ export interface LocatedScope extends ResolvedScope {
   /** The scope's table key. `path` is its prefix in the bucket. */
   readonly key: string;
   readonly path: string;
+  /** The selected plan file, if other files may share its ledger. */
+  readonly onlyFile?: string;
 }
 
 /** Adds the table key and the bucket path of a plan's scope. */

@@ -51,7 +51,7 @@ export const recoveryCommands = {
     summary: 'Stop managing the resources of a line, without deleting them',
     details: 'Remove the line from the plan file too. Protected environments require approval.',
     arguments: [{ ...line, usage: '[line]', help: 'line whose resources to forget' }],
-    options: [flag('--all', 'forget the resources of every line')],
+    options: [flag('--all', 'forget the resources of every line'), flag('--orphans', 'forget only those that are no longer in the plan file')],
     examples: ['db --env production', '--all --plan billing'],
     load: async () => (await import('../commands/run.ts')).runCommand('forget'),
   },

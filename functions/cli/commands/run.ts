@@ -8,7 +8,7 @@ import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
 import { forEachPlan } from './each-plan.ts';
 
-type RunInput = Input<never, 'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'yes' | 'to' | 'as'>;
+type RunInput = Input<never, 'reconcile' | 'recreate' | 'wait' | 'waitTimeout' | 'line' | 'all' | 'orphans' | 'yes' | 'to' | 'as'>;
 
 /** `plan`, `apply`, `destroy`, `prune`, `forget`, `move` and `recover`: starts a run and waits until it pauses or finishes. */
 export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest): CommandHandler<RunInput> {

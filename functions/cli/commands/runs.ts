@@ -34,6 +34,9 @@ export interface ListedRun {
   readonly startedAt: string;
   /** The id of the run that this run undoes. */
   readonly undoes?: string;
+  /** A prune that only changes the ledger: it forgets resources, or moves them to this plan. */
+  readonly forgets?: true;
+  readonly movesTo?: string;
   /** The plan for which the run last requested approval. */
   readonly digest?: string;
 }
@@ -42,6 +45,8 @@ export const listedRun = ({ id, kind, intent, options, environment, scope, commi
   run: id,
   kind: kind ?? intent,
   ...(options.undo === undefined ? {} : { undoes: options.undo }),
+  ...(options.forget && { forgets: true }),
+  ...(options.moveTo && { movesTo: options.moveTo.plan.name }),
   environment,
   scope,
   commit,
@@ -129,10 +134,10 @@ const minKindWidth = 7;
 
 /** Formats runs as aligned rows: `2026-01-05 09:00  3f2a9c81e4d0  apply    complete  preview/pr-7     4b7c1e0  9c56cc51b374`. */
 export function runRows(runs: readonly ListedRun[]): string[] {
-  const rows = runs.map(({ run, kind, undoes, environment, scope, commit, phase, status, startedAt, digest }) => [
+  const rows = runs.map(({ run, kind, undoes, forgets, movesTo, environment, scope, commit, phase, status, startedAt, digest }) => [
     startedAt.slice(0, 16).replace('T', ' '),
     run.slice(0, 12),
-    undoes === undefined ? kind : 'undo',
+    forgets ? 'forget' : movesTo ? 'move' : undoes === undefined ? kind : 'undo',
     (phase === 'done' || phase === 'waiting' ? status : undefined) ?? phase,
     `${plain(environment)}/${plain(scope)}`,
     commit.slice(0, 7),

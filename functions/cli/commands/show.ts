@@ -1,3 +1,4 @@
+import { originsInSharedLedger } from '../../../shared/lifecycle/transfer/last-plan-file.ts';
 import { type Entry, isIntent, type LedgerLine } from '../../../shared/model/ledger/entry.ts';
 import type { Run } from '../../../shared/model/run/run.ts';
 import { assertEnvironmentDeclared } from '../../../shared/plan/activate.ts';
@@ -50,7 +51,7 @@ interface ManagedResource {
 /** Shows a scope's resources, lease and open runs. @throws LockkeeperError ENV_UNKNOWN if the environment has no state and is not in `declared`. */
 export async function show(store: Store, located: LocatedScope, flags: HintFlags, declared?: readonly string[]): Promise<CommandResult> {
   const [ledger, lease, head, open, pending, frozen] = await Promise.all([
-    readLedger(store.table, located.key),
+    readOwnLedger(store, located),
     readLease(store, located.key),
     readHead(store.table, located.key),
     listActiveRuns(store),
@@ -106,6 +107,21 @@ export async function show(store: Store, located: LocatedScope, flags: HintFlags
         screen.columns,
       ),
   };
+}
+
+/** Leaves out the entries that the next run will move to another file's plan. */
+async function readOwnLedger({ table, objects }: Store, { key, onlyFile, repository, plan, environment, scope }: LocatedScope): Promise<readonly LedgerLine[]> {
+  const ledger = await readLedger(table, key);
+  if (onlyFile === undefined) return ledger;
+  const originOf = await originsInSharedLedger(objects, { repository: repository.id, plan, environment, scope });
+  return ledger.map((line) => ({
+    ...line,
+    entries: line.entries.flatMap((entry) => {
+      const origin = originOf(line.line, entry);
+      const { orphan: _orphan, ...declared } = entry;
+      return origin && origin.path !== onlyFile ? [] : [origin?.isOrphan === false ? declared : entry];
+    }),
+  }));
 }
 
 const lockOf = ({ holder, grantedAt, expiresAt }: Lease) => ({

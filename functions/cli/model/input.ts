@@ -30,6 +30,8 @@ export interface Invocation extends SetupFlags {
   readonly full?: boolean;
   readonly restore?: boolean;
   readonly all?: boolean;
+  /** For `forget`: only the resources that the plan no longer declares. */
+  readonly orphans?: boolean;
   readonly yes?: boolean;
   /** For `retire`: `owner/name` or a numeric id, and whether to leave its resources at the provider. */
   readonly repository?: string;
@@ -101,7 +103,13 @@ export type Input<Needed extends keyof Invocation = never, Optional extends keyo
 export const worksFromLedger = (command: RunCommand): boolean => command !== 'plan' && command !== 'apply';
 
 /** `prune` and `recover` only preview their changes unless `confirmed` is set. @throws LockkeeperError USAGE */
-export function ledgerOptions({ command, line, all, yes }: Pick<Invocation, 'command' | 'line' | 'all' | 'yes'>): Pick<RunOptions, 'only' | 'confirmed'> {
+export function ledgerOptions({
+  command,
+  line,
+  all,
+  orphans,
+  yes,
+}: Pick<Invocation, 'command' | 'line' | 'all' | 'orphans' | 'yes'>): Pick<RunOptions, 'only' | 'orphans' | 'confirmed'> {
   if (command === 'recover') return yes ? { confirmed: true } : {};
   if (command !== 'prune' && command !== 'forget' && command !== 'move') return {};
   if (line !== undefined && all)
@@ -110,8 +118,7 @@ export function ledgerOptions({ command, line, all, yes }: Pick<Invocation, 'com
       message: 'A line and --all cannot be combined.',
       hint: command === 'prune' ? 'Run `lockkeeper prune <line>` or `lockkeeper prune --all`.' : 'Remove one of the two.',
     });
-  if (line !== undefined) return { only: line, confirmed: true };
-  if (all) return { confirmed: true };
+  if (line !== undefined || all) return { ...(line === undefined ? {} : { only: line }), ...(orphans && { orphans }), confirmed: true };
   if (command === 'prune') return {};
   throw new LockkeeperError({ code: 'USAGE', message: `Name the line to ${command}, or pass --all.`, hint: 'Run `lockkeeper show` to list the lines.' });
 }

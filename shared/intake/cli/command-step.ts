@@ -20,8 +20,8 @@ import { readRun } from '../../store/runs/run-store.ts';
 import { buildUndoRun, undoRun } from '../../store/runs/undo.ts';
 import { commandKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
+import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
 import { confirmLine } from '../requests/confirm-line.ts';
-import { affectedLines } from '../requests/handover.ts';
 import { optionsForLineCommand, recordLineCommand } from '../requests/record-line-command.ts';
 import { identifyCaller, resolveCommandRepository } from './command-caller.ts';
 import { buildCommandRun } from './command-run.ts';
@@ -128,7 +128,7 @@ async function changeFreeze(
 /** Authorizes removal of protected resources before the run is created. The run still requires approval. */
 async function authorizeRunRemoval(ports: Pick<Ports, 'codeHost' | 'stack' | 'table'>, policy: Policy, run: NewRun, by: Actor): Promise<void> {
   if (run.intent === 'prune' && !run.options.confirmed) return;
-  await authorizeRemoval(ports, by, run, policy, affectedLines(run, await readLedger(ports.table, runScope(run))));
+  await authorizeRemoval(ports, by, run, policy, selectForRemoval(run, await readLedger(ports.table, runScope(run))));
 }
 
 const actorOf = ({ name, principal }: CommandRecord['person']): Actor => ({ name: name ?? '', through: 'aws', principal });

@@ -15,7 +15,8 @@ import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { createRun, type NewRun } from '../../store/runs/create-run.ts';
-import { affectedLines, handoverOptions } from '../requests/handover.ts';
+import { selectForRemoval } from '../../workflows/release/prepare-removal.ts';
+import { handoverOptions } from '../requests/handover.ts';
 import { listScopeAddresses } from '../requests/scopes.ts';
 import { formerPlan, listedPlan, storedPlans } from '../requests/stored-plans.ts';
 import { isTransientProblem } from '../requests/transient.ts';
@@ -37,7 +38,13 @@ export async function handleHandoverComment(ports: Ports, event: CommentEvent, c
     const policy = await loadPolicy(ports, repository);
     const runs = await buildRuns(ports, { repository, policy, pull: verified.pull, by: sender.login }, command);
     for (const run of runs)
-      await authorizeRemoval(ports, { name: sender.login, through: 'github' }, run, policy, affectedLines(run, await readLedger(ports.table, runScope(run))));
+      await authorizeRemoval(
+        ports,
+        { name: sender.login, through: 'github' },
+        run,
+        policy,
+        selectForRemoval(run, await readLedger(ports.table, runScope(run))),
+      );
     for (const run of runs) await createRun(ports, `${id}#${run.scope}`, run);
   } catch (error) {
     const problem = problemOf(error);

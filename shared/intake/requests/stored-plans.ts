@@ -2,6 +2,7 @@ import { problemOf } from '../../errors/error.ts';
 import { isOrphan } from '../../model/ledger/entry.ts';
 import type { PlanSource } from '../../model/run/run.ts';
 import { planSpellings, planWithPath } from '../../plan/plan-path.ts';
+import type { Item } from '../../ports/table.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { latestKey, tryParseReceipt } from '../../store/receipts/chain.ts';
@@ -16,6 +17,7 @@ export interface StoredPlan {
   readonly lines: readonly string[];
   /** It has resources or open runs, or its ledger cannot be read. */
   readonly active: boolean;
+  readonly hasReceipt: boolean;
 }
 
 type StatePorts = Pick<Ports, 'table' | 'objects'>;
@@ -25,12 +27,12 @@ export async function storedPlans(ports: StatePorts, { repository, environment, 
   const heads = await ports.table.list({ index: 'repo', partition: repository, prefix: `scope#${scope}#` });
   const found = heads.flatMap((head) => {
     const address = head['address'] as ScopeAddress | undefined;
-    return address?.environment === environment && address.scope === scope ? [describe(ports, address, head['openRuns'] !== undefined)] : [];
+    return address?.environment === environment && address.scope === scope ? [describe(ports, address, head)] : [];
   });
   return Promise.all(found);
 }
 
-async function describe(ports: StatePorts, address: ScopeAddress, hasOpenRuns: boolean): Promise<StoredPlan> {
+async function describe(ports: StatePorts, address: ScopeAddress, head: Item): Promise<StoredPlan> {
   const ledger = await readLedger(ports.table, scopeKey(address)).catch((error: unknown) => {
     if (!['RECEIPT_CORRUPT', 'RECEIPT_VERSION'].includes(problemOf(error).code)) throw error;
     return undefined;
@@ -38,7 +40,8 @@ async function describe(ports: StatePorts, address: ScopeAddress, hasOpenRuns: b
   const lines = (ledger ?? []).filter(({ entries }) => entries.length > 0).map(({ line }) => line);
   // Files that share a ledger orphan each other's resources.
   const mayBeShared = ledger?.some(({ entries }) => entries.some(isOrphan)) === true;
-  return { name: address.plan, paths: await appliedPaths(ports, address, mayBeShared), lines, active: !ledger || lines.length > 0 || hasOpenRuns };
+  const active = !ledger || lines.length > 0 || head['openRuns'] !== undefined;
+  return { name: address.plan, paths: await appliedPaths(ports, address, mayBeShared), lines, active, hasReceipt: head['receipt'] !== undefined };
 }
 
 const maxReceiptsRead = 50;

@@ -194,7 +194,7 @@ async function decides(): Promise<void> {
 async function retires(): Promise<void> {
   const stack = await stackFor('administrator');
   harness.sim.control.edit('github.install', { installed: false });
-  harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*', fail: { status: 404 } });
+  harness.sim.control.rule({ provider: 'github', on: 'GET /repos/*/*', fail: { status: 404 }, times: 1000 });
   const { runs: started } = await awaitRetirement(stack, await sendRetirement(stack, `${demo.owner}/${demo.repository}`, 'destroy'), patience);
   expect(started.map(({ outcome }) => outcome)).toEqual(['complete']);
 }

@@ -418,7 +418,14 @@ async function runRetire(fixture: ScenarioFixture, invocation: Invocation & { re
   const id = await sendRetirement(stackOf(fixture, step), invocation.repository, retireAction(invocation));
   if (step.unheard) return pendingResult;
   await drainQueues(fixture, step);
-  return retireResult(storeOf(fixture), await awaitRetirement(stackOf(fixture, step), id, patience), { ...invocation, stack: 'lockkeeper' });
+  // Progress is shown once for the command, and then only for a run that has not ended. Nothing would end it now.
+  const untilPolled = new AbortController();
+  let polls = 0;
+  const progress = { ...patience.progress, show: () => void (++polls > 1 && untilPolled.abort()) };
+  return retireResult(storeOf(fixture), await awaitRetirement(stackOf(fixture, step), id, { ...patience, signal: untilPolled.signal, progress }), {
+    ...invocation,
+    stack: 'lockkeeper',
+  });
 }
 
 async function runRetry(fixture: ScenarioFixture, invocation: Invocation, step: Step): Promise<CommandResult> {

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { LockkeeperError } from '../../../../shared/errors/error.ts';
 import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { isFile } from '../../checkout/plan-name.ts';
@@ -25,7 +26,10 @@ export function createLocalBackend(options: StorageOptions, context: Context): B
       const place = await resolveScope(selector, environment, cwd);
       return storage.read(async (store) => {
         const known = await findKnownPlans(store, place, project);
-        return use({ store, repository: place.repository }, locateScope(place, holderOf(known, selectPlan(known, selector.plan))));
+        const plan = selectPlan(known, selector.plan);
+        const holder = holderOf(known, plan);
+        const isShared = holder !== plan.name && (known.stored.find(({ name }) => name === holder)?.paths.length ?? 0) > 1;
+        return use({ store, repository: place.repository }, { ...locateScope(place, holder), ...(isShared && { onlyFile: posix.normalize(plan.path) }) });
       });
     },
     async plansInScope(selector) {

@@ -13,7 +13,7 @@ async function applied(files: Parameters<typeof localProject>[0], ...plans: stri
 it('keeps a ledger for each listed plan, selected by file or name', async () => {
   const { run, live, managed } = await applied(monorepo, shop, `./${billing}`);
   expect([await managed(`--plan ${shop}`), await managed('--plan billing'), (await managed()).sort()]).toEqual([['cart'], ['invoice'], ['cart', 'invoice']]);
-  expect((await run('drift --member billing')).exit).toBe(0);
+  expect((await run('drift --member billing --env preview')).exit).toBe(0);
   await expect(run('destroy --plan shpo')).rejects.toMatchObject({ problem: { code: 'PLAN_MISSING' } });
   expect((await run('destroy --plan billing')).report?.plan).toEqual({ name: 'billing', path: billing });
   expect(live()).toEqual(['cart']);
@@ -83,4 +83,24 @@ it('reads the state that a file had before the policy named it', async () => {
   commit({ 'lockkeeper.yaml': policyOf({ shop, billing }) });
   expect([await managed(`--plan ${shop}`), await managed(`--plan ${billing}`)]).toEqual([['cart'], []]);
   expect((await run(`receipt --plan ${shop}`)).document).toMatchObject({ receipt: { plan: { name: 'main' } } });
+});
+
+it('moves and forgets a line without touching the provider, even when retried', async () => {
+  const { run, live, managed } = await applied({ ...monorepo, [shop]: planOf('cart', 'search') }, shop, billing);
+  await expect(run('move cart --to nowhere')).rejects.toMatchObject({ problem: { code: 'PLAN_MISSING' } });
+  expect((await run('move cart --to billing --as basket')).report).toMatchObject({ status: 'complete', movesTo: 'billing' });
+  expect((await managed('--plan billing')).sort()).toEqual(['basket', 'invoice']);
+  const { report } = await run('forget --all --plan shop');
+  await run(`apply --plan ${billing}`);
+  expect((await run(`retry ${report?.run}`)).report).toMatchObject({ forgets: true });
+  expect([await managed('--plan shop'), live()]).toEqual([[], ['cart', 'invoice', 'search']]);
+});
+
+it('undoes an apply under the name that its plan has now', async () => {
+  const { run, commit, live } = await localProject(monorepo);
+  const { report } = await run(`apply --plan ${shop}`);
+  commit({ 'lockkeeper.yaml': policyOf({ store: shop, billing }) });
+  await run(`apply --plan ${shop}`);
+  await run(`undo ${report?.run}`);
+  expect(live()).toEqual([]);
 });

@@ -99,7 +99,7 @@ const hasOwnLedger = (known: KnownPlans, path: string): boolean => known.stored.
 /** The plan whose ledger has the selected plan's resources. After a rename or an upgrade they move only with the next run that writes. */
 export function holderOf(known: KnownPlans, { name, path }: PlanSource): string {
   const own = known.stored.find((plan) => plan.name === name);
-  if (own && (own.lines.length > 0 || own.paths.length > 0)) return name;
+  if (own && (own.lines.length > 0 || own.hasReceipt)) return name;
   return planThatApplied(known.stored, normalized(known, path))?.name ?? name;
 }
 

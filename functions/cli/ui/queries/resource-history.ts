@@ -79,12 +79,14 @@ function writeBadge(before: Entry | undefined, after: Entry, { run, restores }: 
     const isWritten = (restores || after.updatedBy === run || after.stack) && !isDeepStrictEqual(content(before), content(after));
     return isWritten ? { text: restores ? 'restore' : 'update', tone: 'warn' } : undefined;
   }
+  if (after.use) return { text: 'use', tone: 'info' };
   if (after.run !== run) return { text: 'take over', tone: 'info' };
   const type = after.createdBy === 'adopted' ? 'adopt' : before ? 'replace' : 'create';
   return { text: type, tone: changeTone(type) };
 }
 
-function removalBadge({ label }: Entry, line: LineReport | undefined, { supersededBy }: Receipt): Badge {
+function removalBadge({ label }: Entry, line: LineReport | undefined, { supersededBy, movesTo }: Receipt): Badge {
+  if (movesTo !== undefined) return { text: `move to plan ${movesTo}`, tone: 'info' };
   if (supersededBy) return { text: `transfer to ${supersededBy}`, tone: 'info' };
   const isDeleted = [line?.notes?.['destroyed'], line?.notes?.['undone']].some((labels) => `, ${labels}, `.includes(`, ${label}, `));
   return isDeleted ? { text: 'delete', tone: 'bad' } : { text: 'stop managing', tone: 'neutral' };
