@@ -4,7 +4,7 @@ import { putPolicy } from '../../../support/harness/approvals.ts';
 import { commitOf, planOf } from '../../../support/harness/harness.ts';
 import type { Call } from '../gate.ts';
 import { pullHook } from '../hooks.ts';
-import { approveAll, type CrashScenario, close, type InjectedFault, togglePullRequest } from '../scenario.ts';
+import { approveAll, type CrashScenario, close, type InjectedFault, release, togglePullRequest } from '../scenario.ts';
 import type { Simulator } from '../simulator.ts';
 import { pushed } from './approval.ts';
 
@@ -94,8 +94,11 @@ export const movedLine: CrashScenario = {
     await simulator.hook(pullHook('synchronize', 7, 'two'));
     await simulator.runUntilIdle();
   },
-  after({ sent, harness }, { mayFail, overtaken }) {
-    if (mayFail || overtaken) return [];
+  async after(simulator, { mayFail, overtaken }) {
+    const { sent, harness } = simulator;
+    if (overtaken) return [];
+    // The final checks look only at the newest run, which may be that of the other plan.
+    if (mayFail) await release(simulator, moved);
     const replaced = sent.filter(({ method, done }) => done && method !== 'PATCH').length > 1 ? ['I13: x was deleted or created again'] : [];
     return [...replaced, ...(harness.provider.names().join() === 'x=2' ? [] : [`I11: the moved line left ${harness.provider.names().join()}`])];
   },
