@@ -13,12 +13,13 @@ export const stateFolder = '/states';
 /** Returns a function that lists the resources of all states. */
 export function installFakeTool({ bucket, runner }: Pick<Harness, 'bucket' | 'runner'>): () => [string, Resource][] {
   const stacks = fakeStacks(bucket, runner);
+  stacks.checksNewStates = true;
   const states = new Map<string, FakeState>();
   const ids = new Map<string, string>();
   let created = 0;
 
   function stateNamed(name: string): FakeState {
-    const state = states.get(name) ?? { ...stacks.state(`new ${name}`), lineage: `lineage of ${name}` };
+    const state = states.get(name) ?? stacks.state(name);
     states.set(name, state);
     return state;
   }
