@@ -6,6 +6,8 @@ import { retryRun } from '../../shared/lifecycle/control/retry.ts';
 import type { Tally } from '../support/canaries/search.ts';
 import type { ClockedCloud } from '../support/harness/cloud.ts';
 import type { TableCall } from '../support/ports/memory-table.ts';
+import { wrongAdvice } from './advice/check.ts';
+import { watchMessages } from './advice/messages.ts';
 import { checkExpectation } from './check-expectation.ts';
 import { createFixture, type Outcome, type ScenarioFixture } from './fixture.ts';
 import { brokenChains, changedByReplay, leftoverState, type Snapshot, snapshot, unmanagedChanges, wrongOrphans } from './invariants.ts';
@@ -18,11 +20,14 @@ import { type Meanwhile, moveOf, type Scenario, type Step } from './scenario.ts'
 export async function play(cloud: ClockedCloud, scenario: Scenario): Promise<void> {
   const fixture = createFixture(cloud, scenario);
   const leaks = leakScan(fixture);
+  const messages = watchMessages(fixture);
   let last: Observed | undefined;
   for (const [index, step] of scenario.steps.entries()) {
     const sent = fixture.house.queues.sent.length;
     const { seen, wrong } = await playStep(fixture, step);
-    const problems = [...wrong, ...(await invariants(fixture, step, sent)), ...leaks(step)];
+    const shown = messages(seen.outcome);
+    const advice = step.except?.advice ? [] : shown.flatMap((message) => wrongAdvice(fixture, message));
+    const problems = [...wrong, ...advice, ...(await invariants(fixture, step, sent)), ...leaks(step)];
     if (problems.length > 0) throw new Error(failureText(index, step, problems, seen, fixture));
     if (seen.run) last = seen;
   }
@@ -44,7 +49,7 @@ export async function playForLeaks(cloud: ClockedCloud, scenario: Scenario, tall
   return { leaks, fixture };
 }
 
-async function playStep(fixture: ScenarioFixture, step: Step): Promise<{ seen: Observed; wrong: readonly string[] }> {
+export async function playStep(fixture: ScenarioFixture, step: Step): Promise<{ seen: Observed; wrong: readonly string[] }> {
   const { house } = fixture;
   if (step.on !== undefined) fixture.on = step.on;
   const rules = (step.chaos ?? []).map((rule) => house.sim.control.rule(rule));

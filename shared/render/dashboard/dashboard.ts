@@ -180,10 +180,13 @@ function headOf(row: Row, at: CommandTarget): string {
 }
 
 /** The hint for a failed plan. Empty for an error code that this version does not know. */
-const nextOf = ({ failed, ...row }: Row, at: CommandTarget): string =>
-  failed === undefined || !Object.hasOwn(codes, failed.code)
-    ? ''
-    : ` **Next:** ${message(qualifyCommands(codes[failed.code].hint, { ...contextOfRow(row, at), run: failed.run, line: failed.line ?? row.line }))}`;
+function nextOf({ failed, ...row }: Row, at: CommandTarget): string {
+  if (failed === undefined || !Object.hasOwn(codes, failed.code)) return '';
+  const place = { ...contextOfRow(row, at), run: failed.run, line: failed.line ?? row.line };
+  const hint = qualifyCommands(codes[failed.code].hint, place);
+  // Older rows do not name the line that failed.
+  return ` **Next:** ${message(/`lockkeeper [^`]*</.test(hint) ? qualifyCommands('Run `lockkeeper log <run>` for details.', place) : hint)}`;
+}
 
 /** Describes a run in progress. Plan runs and scans never appear in a row. */
 const activityLabels: Readonly<Record<RunKind, (commit: string) => string>> = {

@@ -135,7 +135,8 @@ function applied(before: RowContent, { id, commit, triggeredBy, options: { ticke
   };
 }
 
-function failureOf({ problem, lines }: RunReport): { code: Code; message: string } {
+function failureOf({ problem, lines }: RunReport): { code: Code; message: string; line?: string } {
   const first = problem ?? lines.find((line) => line.problem)?.problem;
-  return { code: first?.code ?? 'INTERNAL', message: first?.message ?? 'The run failed.' };
+  const line = first && lines.find((one) => one.problem?.message === first.message)?.id;
+  return { code: first?.code ?? 'INTERNAL', message: first?.message ?? 'The run failed.', ...(line && { line }) };
 }

@@ -1,0 +1,83 @@
+/** The invariant that a suggested command is valid where it is printed, and addresses what the message is about. */
+import type { Invocation } from '../../../functions/cli/model/input.ts';
+import { parseEvent } from '../../../functions/github-webhook/parse-event.ts';
+import { demo } from '../../../infra/simulator/seed.ts';
+import { problemOf } from '../../../shared/errors/error.ts';
+import { scopeName } from '../../../shared/plan/scope.ts';
+import { hintFlagsOf, planPath, type ScenarioFixture } from '../fixture.ts';
+import type { Message } from './messages.ts';
+import { invocationOf, type Suggestion } from './suggestions.ts';
+
+/** The branch that the reader of a message has checked out. */
+export const elsewhere = 'some-other-branch';
+
+export const wrongAdvice = (fixture: ScenarioFixture, message: Message): string[] =>
+  message.suggestions.flatMap((suggestion) => {
+    const why = suggestion.command.startsWith('/') ? wrongComment(message, suggestion) : wrongCommand(fixture, message, suggestion);
+    return why === undefined ? [] : [`advice (${message.surface}): \`${suggestion.command}\` ${why}. It is suggested in: ${suggestion.sentence}`];
+  });
+
+function wrongComment({ pull }: Message, { command }: Suggestion): string | undefined {
+  if (!pull) return 'is a comment, but the message is not on a pull request';
+  if (/[<…]/.test(command)) return 'has a placeholder or was shortened';
+  const payload = {
+    action: 'created',
+    issue: { number: pull.number, state: pull.open ? 'open' : 'closed', pull_request: { merged_at: pull.merged ? '2026-01-01T00:00:00Z' : null } },
+    comment: { id: 1, body: command },
+    repository: { id: demo.repositoryId, name: demo.repository, owner: { login: demo.owner }, default_branch: 'main' },
+    sender: { login: 'kim', type: 'User' },
+  };
+  return typeof parseEvent('issue_comment', payload) === 'object' ? undefined : `is ignored on ${pull.open ? 'an open' : 'a closed'} pull request`;
+}
+
+function wrongCommand(fixture: ScenarioFixture, message: Message, { command, argv }: Suggestion): string | undefined {
+  if (command.includes('…')) return 'was shortened';
+  const placeholder = argv.find((word) => isKnown(word, message));
+  if (placeholder) return `leaves ${placeholder} to the reader`;
+  try {
+    const invocation = invocationOf({ argv: argv.map((word) => (word === '<command>' ? 'plan' : word)) });
+    if (!invocation) return undefined;
+    return wrongState(fixture, invocation) ?? wrongRun(fixture, invocation) ?? wrongScope(message, invocation);
+  } catch (error) {
+    return `is refused: ${problemOf(error).message}`;
+  }
+}
+
+/** Whether the word is a placeholder for something that Lockkeeper knows. An error of a command without a run may explain the syntax. */
+function isKnown(word: string, { run, typed }: Message): boolean {
+  const name = /^<(.+)>$/.exec(word)?.[1];
+  if (name === undefined) return false;
+  return name === 'stack' || !typed || run !== undefined || (typed as unknown as Record<string, unknown>)[name] !== undefined;
+}
+
+const stateless: readonly string[] = ['completion', 'init', 'recipes', 'schema', 'validate'];
+const unscoped: readonly string[] = [...stateless, 'doctor', 'freeze', 'keys', 'retire', 'runs', 'secrets', 'setup', 'ui', 'unfreeze'];
+
+export const isStateless = ({ command, ingest }: Invocation): boolean => stateless.includes(command) || ingest !== undefined;
+
+function wrongState(fixture: ScenarioFixture, invocation: Invocation): string | undefined {
+  const [wanted, { stack }] = [hintFlagsOf(fixture).stack, invocation];
+  return isStateless(invocation) || stack === wanted ? undefined : `uses ${stack ?? 'local state'}, not ${wanted ?? 'local state'}`;
+}
+
+const wrongRun = ({ house }: ScenarioFixture, { run }: Invocation): string | undefined =>
+  run === undefined || run.startsWith('<') || house.runs().some(({ id }) => id.startsWith(run)) ? undefined : 'names no run';
+
+export const isScoped = ({ command, run, digest, ingest }: Invocation): boolean => !unscoped.includes(command) && (run ?? digest ?? ingest) === undefined;
+
+/** The environment and scope that a command selects for a reader on another branch. */
+export const targetOf = ({ env = 'preview', pr, branch = elsewhere }: Invocation): string =>
+  `${env}/${scopeName({ pullRequest: pr, branch, defaultBranch: 'main' })}`;
+
+/** A message may point to another scope if it names that scope, and to another plan with `--plan`. */
+function wrongScope({ run, typed, pull, text }: Message, invocation: Invocation): string | undefined {
+  if (!isScoped(invocation)) return undefined;
+  const target = targetOf(invocation);
+  const [environment = '', scope = ''] = target.split('/');
+  const about = run ? `${run.environment}/${run.scope}` : typed ? targetOf(typed) : `${environment}/${pull ? `pr-${pull.number}` : 'main'}`;
+  const prose = text.replaceAll(/`lockkeeper [^`]*`/g, '');
+  const isNamed = prose.includes(environment) && (scope === 'main' || prose.includes(scope));
+  if (run || typed ? target !== about && !isNamed : target !== about || !(pull || isNamed)) return `selects ${target}, but the message is about ${about}`;
+  const plan = run?.plan.path ?? typed?.plan ?? planPath;
+  return invocation.plan === planPath && plan !== planPath && !text.includes(`--plan ${planPath}`) ? `selects the default plan, not ${plan}` : undefined;
+}

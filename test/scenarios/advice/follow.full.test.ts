@@ -1,0 +1,81 @@
+/** Follows each kind of suggestion that the scenarios print. A scenario is replayed up to the message, because following changes its state. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { codes } from '../../../shared/errors/codes.ts';
+import { type ClockedCloud, openCloud } from '../../support/harness/cloud.ts';
+import { createFixture, type ScenarioFixture } from '../fixture.ts';
+import { playStep } from '../play.ts';
+import { scenarioFiles } from '../run-files.ts';
+import { readScenario, type Scenario } from '../scenario.ts';
+import { canFollow, follow, noRemedy } from './follow.ts';
+import { type Message, watchMessages } from './messages.ts';
+import type { Suggestion } from './suggestions.ts';
+
+let cloud: ClockedCloud;
+beforeAll(async () => {
+  cloud = await openCloud();
+});
+afterAll(() => cloud.stop());
+
+interface Printed {
+  readonly fixture: ScenarioFixture;
+  readonly message: Message;
+  readonly suggestion: Suggestion;
+}
+
+/** Plays a scenario, and yields each suggestion before the next step. */
+async function* printedBy(scenario: Scenario): AsyncGenerator<Printed> {
+  const fixture = createFixture(cloud, scenario);
+  const messages = watchMessages(fixture);
+  for (const step of scenario.steps) {
+    const shown = messages((await playStep(fixture, step)).seen.outcome);
+    if (step.except?.advice || step.unheard || step.undelivered) continue;
+    for (const message of shown) for (const suggestion of message.suggestions.filter(canFollow)) yield { fixture, message, suggestion };
+  }
+}
+
+/** Suggestions of one kind differ only in names, and in the surface that shows the same command. */
+function kindOf({ fixture, message: { run, pull }, suggestion: { command, argv, sentence } }: Printed): string {
+  const report = run && fixture.house.report(run.id);
+  const problems = new Set([report?.problem, ...(report?.lines ?? []).map(({ problem }) => problem)].flatMap((problem) => problem?.code ?? []));
+  const where = command.startsWith('/') ? `comment on ${pull?.open ? 'open' : 'closed'}` : fixture.scenario.host;
+  const flags = argv.filter((word) => /^--(?!env|pr|branch|stack)/.test(word));
+  if (noRemedy.includes(argv[0] ?? '')) return JSON.stringify([where, argv[0], flags, run === undefined]);
+  // Without a run, only the sentence tells the situations apart.
+  return JSON.stringify([where, argv[0], flags, run ? [run.kind, report?.status, run.gated, [...problems].sort()] : sentence]);
+}
+
+const followed = new Set<string>();
+const folder = join(import.meta.dirname, '..');
+
+/** Playing all scenarios takes minutes, so by default only those that are the first to name a code, a status or a command. */
+function selectFiles(): string[] {
+  if (process.env['LOCKKEEPER_ADVICE'] === 'all') return scenarioFiles();
+  const names = new RegExp(`\\b(${Object.keys(codes).join('|')})\\b|(status|command): [a-z-]+|lockkeeper [a-z-]+|\\borphan\\b`, 'g');
+  const named = new Set<string>();
+  return scenarioFiles().filter((file) => {
+    const [text, before] = [readFileSync(join(folder, file), 'utf8'), named.size];
+    for (const [name] of text.matchAll(names)) named.add(`${text.includes('host: machine')} ${name}`);
+    return named.size > before || file.startsWith('advice');
+  });
+}
+
+it.each(selectFiles())('the advice in %s makes progress without loss', async (file) => {
+  const scenario = readScenario(join(folder, file));
+  const wanted: string[] = [];
+  for await (const printed of printedBy(scenario)) {
+    const kind = kindOf(printed);
+    if (!followed.has(kind)) wanted.push(kind);
+    followed.add(kind);
+  }
+  const faults: string[] = [];
+  for (const kind of wanted) {
+    for await (const printed of printedBy(scenario)) {
+      if (kindOf(printed) !== kind) continue;
+      faults.push(...(await follow(printed.fixture, printed.message, printed.suggestion)).map((fault) => `${fault} [${printed.suggestion.sentence}]`));
+      break;
+    }
+  }
+  expect(faults, faults.join('\n')).toEqual([]);
+});
