@@ -132,15 +132,11 @@ describe('an unmanaged resource', () => {
   });
 });
 
-test('a fingerprint under another key is not comparable, never drift: the next clean read renews it (R1.79)', async () => {
+test('a fingerprint under an unknown key stops the run (R1.79)', async () => {
   const harness = createHarness();
   await harness.release(7, 'one', lines());
   const older = [{ ...(await entry(harness)), fingerprint: { key: 'older', mac: 'x' } }];
-  const plant = () => harness.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: older } }, present);
-  await plant();
-  const run = await harness.release(7, 'two', lines());
-  expect((await harness.report(run.id)).drift).toEqual([]);
-  expect((await entry(harness))?.fingerprint?.key).not.toBe('older');
-  await plant();
-  expect((await harness.release(7, 'three', lines('3'))).outcome).toBe('complete');
+  await harness.memory.table.write(ledgerKey(scopeOf(7), 'a'), { set: { entries: older } }, present);
+  expect(await harness.release(7, 'two', lines('2'))).toMatchObject({ outcome: 'failed', problem: { code: 'KEY_CHANGED' } });
+  expect(harness.provider.names()).toEqual(['x=1']);
 });
