@@ -5,15 +5,16 @@ import type { History } from './model/generate.ts';
 import { addCounts, historyOf, minimize, play, replayCommand, seedsFrom, traceText } from './search.ts';
 import { type VariantName, variants } from './variants.ts';
 
-const usage = `Usage: npm run test:history -- [--on ${Object.keys(variants).join('|')}] [--without <move, edit or kind of line>,...]
+const usage = `Usage: npm run test:history -- [--on ${Object.keys(variants).join('|')}] [--length <most steps>] [--without <move, edit or kind of line>,...]
   [--from <seed>] [--count <histories>]   play histories and list those that fail (default: 1000 from seed 1)
   --seed <seed> [--save <file>]           replay one history, shrink it if it fails, and print its trace
   --file <file>                           replay a saved history`;
 
 const text = { type: 'string' } as const;
-const { values } = parseArgs({ options: { on: text, without: text, from: text, count: text, seed: text, save: text, file: text } });
+const { values } = parseArgs({ options: { on: text, length: text, without: text, from: text, count: text, seed: text, save: text, file: text } });
 const variant = (values.on ?? 'installation') as VariantName;
-const without = values.without?.split(',') ?? [];
+const profile = { ...(values.without && { without: values.without.split(',') }), ...(values.length && { length: Number(values.length) }) };
+const profileFlags = (['length', 'without'] as const).map((flag) => (values[flag] ? ` --${flag} ${values[flag]}` : '')).join('');
 const [first, count, seed] = [Number(values.from ?? 1), Number(values.count ?? 1000), Number(values.seed ?? 0)];
 
 async function replayFile(file: string): Promise<boolean> {
@@ -24,7 +25,7 @@ async function replayFile(file: string): Promise<boolean> {
 }
 
 async function replaySeed(): Promise<boolean> {
-  const whole = historyOf(variant, seed, without);
+  const whole = historyOf(variant, seed, profile);
   const played = await play(variant, whole);
   const { history, outcome } = played.violation ? await minimize(variant, whole, played) : { history: whole, outcome: played };
   console.log(traceText(outcome));
@@ -35,7 +36,7 @@ async function replaySeed(): Promise<boolean> {
 async function playMany(): Promise<boolean> {
   const [seen, broken]: [Record<string, number>, Record<string, number>] = [{}, {}];
   for (const one of seedsFrom(first, count)) {
-    const { violation, seen: more } = await play(variant, historyOf(variant, one, without));
+    const { violation, seen: more } = await play(variant, historyOf(variant, one, profile));
     addCounts(seen, more);
     if (!violation) continue;
     addCounts(broken, { [violation.rule]: 1 });
@@ -52,12 +53,11 @@ async function playMany(): Promise<boolean> {
   console.log(
     `${count} histories on ${variant} from seed ${first}, ${Math.round((user + system) / 1000 / count)} ms of CPU each: ${failed} failed ${listed(broken)}`,
   );
-  if (failed > 0)
-    console.log(`Replay one with: ${replayCommand(variant, first).replace(/\d+$/, '<seed>')}${values.without ? ` --without ${values.without}` : ''}`);
+  if (failed > 0) console.log(`Replay one with: ${replayCommand(variant, first).replace(/\d+$/, '<seed>')}${profileFlags}`);
   return failed === 0;
 }
 
-if (!(variant in variants) || ![first, count, seed].every(Number.isInteger) || count < 1) {
+if (!(variant in variants) || ![first, count, seed, profile.length ?? 1].every(Number.isInteger) || count < 1) {
   console.error(usage);
   process.exitCode = 2;
 } else if (!(await (values.file ? replayFile(values.file) : values.seed ? replaySeed() : playMany()))) process.exitCode = 1;

@@ -1,11 +1,11 @@
 /** Plays the history of a seed, and explains a failure. */
-import { generateHistory, type History } from './model/generate.ts';
+import { generateHistory, type History, type Profile } from './model/generate.ts';
 import { type Outcome, playHistory } from './play.ts';
 import { shrink } from './shrink.ts';
 import { type VariantName, variants } from './variants.ts';
 
-export const historyOf = (variant: VariantName, seed: number, without: readonly string[] = []): History =>
-  generateHistory(seed, { ...variants[variant].profile, without });
+export const historyOf = (variant: VariantName, seed: number, changes: Partial<Profile> = {}): History =>
+  generateHistory(seed, { ...variants[variant].profile, ...changes });
 
 export const play = (variant: VariantName, history: History): Promise<Outcome> => playHistory(history, variants[variant].open);
 
@@ -26,7 +26,7 @@ export async function minimize(variant: VariantName, history: History, failed: O
 
 export const replayCommand = (variant: VariantName, seed: number): string => `npm run test:history -- --on ${variant} --seed ${seed}`;
 
-/** Plays the seeds from 1 to `count`, and returns how often each situation came up. @throws Error with the shrunk history and a replay command. */
+/** Plays the seeds, and returns how often each situation came up. @throws Error with the shrunk history and a replay command. */
 export async function searchHistories(variant: VariantName, seeds: Iterable<number>): Promise<Outcome['seen']> {
   const seen: Record<string, number> = {};
   for (const seed of seeds) {
