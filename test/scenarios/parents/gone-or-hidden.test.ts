@@ -59,6 +59,13 @@ describe('a credential that may only have lost access', () => {
     ]),
   );
 
+  it('can follow the advice, if the resource is gone', () =>
+    play(vercel, [
+      opened,
+      { close: true, chaos: refuse('vercel', 403), except: { replay: 'the refusal has ended by then' }, expect: { lines: { it: { says: advice } } } },
+      { command: 'forget it --pr 1', expect: { exit: 0, status: 'complete', managed: 0, requests: 0 } },
+    ]));
+
   it('is not advised to forget a line that also has resources to keep', () =>
     play(neon, [
       opened,

@@ -85,6 +85,27 @@ describe('a state folder in which 5683c354 kept two plans in one ledger', { time
     expect(live()).toEqual(sorted(production, previews.shop.left, previews.billing.live));
   });
 
+  it('plans without a change or a false orphan as its first command', async () => {
+    const { inPreview } = await upgraded();
+    const planned = JSON.stringify(await inPreview('billing', 'plan'));
+    expect(planned).not.toMatch(/"status":"(create|update|blocked)"|shop\/pr-3|SHOP_URL/);
+  });
+
+  it('asks again for the pending approval when the other plan’s destroy has changed their ledger', async () => {
+    const { me, recorded, succeeds, live } = await upgraded();
+    me.git('checkout', '--quiet', 'main');
+    const { document } = await me.json('destroy', '--sim', '--env', 'production', '--plan', 'billing/release.plan.yaml');
+    await succeeds('approve', String(document['digest']));
+    expect(live()).toEqual(everything.filter((name) => name !== 'billing/main'));
+    const again = await me.json('approve', recorded.pending.digest, '--sim');
+    expect(again.document).toMatchObject({ run: recorded.pending.run, error: { code: 'ENV_NOT_APPROVED' } });
+    await succeeds('approve', String(again.document['digest']));
+    expect(live()).toContain('MODE=modern');
+    const last = await me.json('destroy', '--sim', '--env', 'production', '--plan', 'shop/release.plan.yaml');
+    await succeeds('approve', String(last.document['digest']));
+    expect(live()).toEqual(sorted(previews.shop.live, previews.billing.live, [orphan]));
+  });
+
   it('applies the pending approval, then destroys one plan’s production and leaves the other’s', async () => {
     const { me, recorded, succeeds, live } = await upgraded();
     me.git('checkout', '--quiet', 'main');
