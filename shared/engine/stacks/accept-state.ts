@@ -3,9 +3,9 @@ import type { Problem } from '../../errors/error.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
-import { listStack, stateKeys, unlistStack } from '../../store/tool-jobs/state-index.ts';
+import { listStack, type StateHolder, stateKeys, unlistStack } from '../../store/tool-jobs/state-index.ts';
 import { destroyableAddresses, seenState } from './entry.ts';
-import { findSharing, isRecordedState, judgeState, latestStack, type StateOrigin } from './judge-state.ts';
+import { findSharing, isOwnLine, isRecordedState, judgeState, latestStack, type StateOrigin } from './judge-state.ts';
 import { type StackApplyContext, saveEntry } from './record.ts';
 
 /**
@@ -44,16 +44,17 @@ function acceptedEntry(job: StackApplyContext, entry: Entry, found: StateFacts, 
   if (origin.is === 'own') return { ...entry, stack: { ...stack, seen, ...(stack.before ? { before: { seen, ...stack.before } } : {}) } };
   const { cleanAt: _cleanAt, ...unapplied } = entry;
   const { fresh: _fresh, made: _made, ...rest } = stack;
-  if (origin.is === 'moved') return { ...unapplied, createdBy: origin.from.entry.createdBy, stack: { ...rest, seen, ...inherited(origin.from.entry) } };
+  if (origin.is === 'moved') return { ...unapplied, createdBy: origin.from.entry.createdBy, stack: { ...rest, seen, ...inherited(job, origin.from) } };
   return origin.is === 'empty' ? { ...entry, stack: { ...rest, seen, fresh: true } } : { ...unapplied, stack: { ...rest, seen } };
 }
 
 const maxPredecessors = 20;
 
-function inherited(from: Entry): Pick<StackEntry, 'fresh' | 'made' | 'succeeds'> {
+function inherited(job: StackApplyContext, holder: StateHolder): Pick<StackEntry, 'fresh' | 'made' | 'succeeds'> {
+  const from = holder.entry;
   const made = destroyableAddresses(from);
   const entries = [from.sequence, ...(from.stack?.succeeds?.entries ?? [])].slice(0, maxPredecessors);
-  return { ...(made === undefined ? { fresh: true } : { made }), succeeds: { entries, run: from.run } };
+  return { ...(made === undefined ? { fresh: true } : { made }), succeeds: { entries, run: from.run, ...(isOwnLine(job, holder) ? {} : { isOtherLine: true }) } };
 }
 
 /** Lists the state as a job left it: a first apply gives it a lineage and resources. Keys that it no longer has are dropped. */

@@ -113,7 +113,6 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   const isIdle = async (other: string) => (await readRunLine(ports.table, run.id, other)) === undefined;
   guard.beforeWrite(ports.timing.storeTimeout);
   const claim = await takeClaim(ports, identity, scope, line.spec.id, isIdle);
-  if (!claim.ours && isDone && !hasDependents) return { result: { ...emptyResult, status: 'unchanged', ...identityFields(job, false) } };
   if (!claim.ours) {
     const problem = stackOwnedByOther(op, hand.stack, identity, claim.owner, { scope, line: line.spec.id });
     return { result: { ...emptyResult, status: 'blocked', problem } };

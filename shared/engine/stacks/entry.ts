@@ -139,9 +139,15 @@ export const unsure = ({ seen }: Pick<StackEntry, 'seen'>): Pick<StackEntry, 'se
 /** A root that moved was not created by the run that moved it, so an undo of that run keeps it. */
 const createdIn = ({ stack, run }: Entry): Pick<Entry, 'run'> => ({ run: stack?.succeeds?.run ?? run });
 
-/** For a stack that may hold resources from before Lockkeeper, the only addresses that an apply may delete. */
-export const deletableAddresses = (entry: Entry | undefined): readonly string[] | undefined =>
-  entry === undefined ? [] : entry.createdBy === 'adopted' ? undefined : destroyableAddresses(entry);
+/**
+ * For a stack that may hold resources from before its line, the only addresses that an apply may delete. A new line on a removed line's state
+ * may just have a copied backend block, so it has moved only once it has applied without deleting anything.
+ */
+export function deletableAddresses(entry: Entry | undefined): readonly string[] | undefined {
+  if (entry === undefined) return [];
+  if (entry.stack?.succeeds?.isOtherLine && entry.cleanAt === undefined) return entry.stack.made ?? [];
+  return entry.createdBy === 'adopted' ? undefined : destroyableAddresses(entry);
+}
 
 /** For a stack that was never applied successfully, the addresses known to be ours. Undefined means that the whole stack may be destroyed. */
 export const destroyableAddresses = ({ cleanAt, stack }: Entry): readonly string[] | undefined =>

@@ -2,7 +2,7 @@
 import type { Problem } from '../../errors/error.ts';
 import { together } from '../../errors/together.ts';
 import { isEmptyState, type StateFacts, stateId } from '../../model/iac/state-facts.ts';
-import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import { isScan } from '../../model/run/run-kind.ts';
@@ -53,7 +53,7 @@ export async function judgeState(job: Context, resolved: ResolvedStack, own: Ent
   const change = latest && compareStates(stateOf(latest), found);
   if (latest && change === 'same') return latest === own ? { is: 'own' } : { is: 'moved', from: { scope, line: line.spec.id, entry: latest } };
   if (latest && change && change !== 'same' && change !== 'unrelated' && (latest === own || !(await isFromOtherScope(job, latest))))
-    return stateChanged(run, latest.takenFrom ?? line.spec.id, stackLabel(resolved.stack), change);
+    return stateChanged(run, (entryOf(ledger, latest) ? undefined : latest.takenFrom) ?? line.spec.id, stackLabel(resolved.stack), change);
   const candidates = others.filter(({ entry }) => continues(stateOf(entry), found)).sort((a, b) => (stateSequence(a.entry) < stateSequence(b.entry) ? 1 : -1));
   for (const from of candidates) if (await isRetired(job, from)) return { is: 'moved', from };
   return { is: isEmptyState(found) ? 'empty' : 'foreign' };
@@ -76,14 +76,13 @@ export async function findSharing(
   return rival && stateShared(job.run, stackLabel(stack), rival);
 }
 
+export const isOwnLine = ({ scope, line }: Context, holder: StateHolder): boolean => holder.scope === scope && holder.line === line.spec.id;
+
 /** Whether the holder's line no longer declares it. Only a line of the same repository, environment and scope may take its state over. */
 async function isRetired({ ports, run, scope, line }: Context, holder: StateHolder): Promise<boolean> {
   if (holder.scope !== scope && holder.scope !== run.predecessor) return holder.entry.orphan === true && withoutPlan(holder.scope) === withoutPlan(scope);
   if (holder.line === line.spec.id) return true;
-  const declaring = await readRunLine(ports.table, run.id, holder.line);
-  if (!declaring?.spec.stack) return true;
-  const { path } = declaring.spec.params;
-  return holder.entry.orphan === true || (typeof path === 'string' && !path.includes('${') && path !== holder.entry.stack?.root.path);
+  return holder.entry.orphan === true || !(await readRunLine(ports.table, run.id, holder.line))?.spec.stack;
 }
 
 /** A pull request takes over its branch's entries. A workspace or key that contains the scope's name then rightly selects a new state. */

@@ -35,7 +35,7 @@ import {
   stackRequest,
   stackSpecOf,
 } from './job.ts';
-import { judgeState } from './judge-state.ts';
+import { isOwnLine, judgeState } from './judge-state.ts';
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';
 import { failureProblem, listAddresses, lostProblem } from './problem.ts';
 import { stackDrift, stackNames, stackResult } from './result.ts';
@@ -68,7 +68,8 @@ export async function resolveStack(
 /** The stack's entry under any line or plan of the run's scope, or in the scope that the run takes over. */
 async function findOwnStack(ports: StackPlanContext['ports'], run: Run, identity: Identity): Promise<Entry | undefined> {
   const holder = await readHolder(ports, identity);
-  return holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.predecessor) ? holder.entry : undefined;
+  const isOwn = holder && (withoutPlan(holder.scope) === withoutPlan(runScope(run)) || holder.scope === run.predecessor);
+  return isOwn ? { ...holder.entry, takenFrom: holder.line } : undefined;
 }
 
 /**
@@ -126,7 +127,8 @@ async function checkState(job: StackPlanContext, resolved: ResolvedStack, found:
   const own = recorded && withEarlierJob(ports, recorded, ledger?.left);
   const origin = await judgeState(job, resolved, own, found);
   if ('code' in origin) return origin;
-  const deletable = deletableAddresses(origin.is === 'moved' ? origin.from.entry : origin.is === 'own' ? own : undefined);
+  const continued = origin.is === 'moved' && isOwnLine(job, origin.from) ? origin.from.entry : undefined;
+  const deletable = deletableAddresses(origin.is === 'own' ? own : continued);
   const existing = deletable && !isScan(run.kind) ? unownedDeletions(deletable, changes, ports.redactor.mask) : [];
   return existing.length === 0 ? undefined : deletesExisting(stackLabel(resolved.stack), listAddresses(existing));
 }
@@ -157,7 +159,8 @@ async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, pla
   const writes = effects.some(isWrite);
   const stored = storeStackOutputs(ports, op, line.spec, plan.outputs);
   const addresses = plan.changes.map(({ address, previousAddress = '' }) => `${inStack(identity.key, address)} ${previousAddress}`);
-  const refused = secretInIdentity(ports, 'The name of a resource', addresses) ?? (await (writes ? checkOwnership(job, resolved) : missingOutputs(stored)));
+  const owned = writes || run.gated ? await checkOwnership(job, resolved) : undefined;
+  const refused = secretInIdentity(ports, 'The name of a resource', addresses) ?? owned ?? (writes ? undefined : missingOutputs(stored));
   const stack = { ...toolResult.stack, key: identity.key, version: plan.version };
   if (refused) return { result: { ...emptyResult, status: 'blocked', problem: refused, stack } };
   const entry = entryOf(job.ledger, identity);
@@ -175,7 +178,7 @@ async function plannedResult(job: StackPlanContext, resolved: ResolvedStack, pla
   return { result: limitSize(job, result), secret: stored.secret };
 }
 
-/** Refuses changes to a stack with another owner before approval is requested. Reading such a stack unchanged is allowed. */
+/** Refuses a stack with another owner before approval is requested. A release may not even rely on it unchanged: its owner can destroy it. */
 async function checkOwnership({ ports, run, scope, line, op, ledger }: StackPlanContext, { identity, stack }: ResolvedStack): Promise<Problem | undefined> {
   if (isScan(run.kind)) return undefined;
   const own = { scope, line: line.spec.id };

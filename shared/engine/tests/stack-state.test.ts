@@ -118,10 +118,18 @@ describe.each([
     expect([live(), entries()]).toEqual([['thing.old'], []]);
   });
 
+  test('a new line on the state of a removed line does not delete its resources', async () => {
+    const { self, apply, problem, live } = open(where);
+    self.states.set('infra/app', self.state());
+    await apply([net]);
+    expect(await problem(await apply([stackLine('app', { b: '1' })]))).toMatchObject({ code: 'STATE_CHANGED' });
+    expect(live()).toEqual(['thing.a']);
+  });
+
   test('a root that moves and moves back survives each prune, and is destroyed in the end', async () => {
     const { self, apply, command, destroy, live } = open(where);
     self.states.set('infra/app', self.state());
-    for (const lines of [[stackLine('net', { a: '1', b: '1' })], [stackLine('app', { a: '1' })], [net]]) expect((await apply(lines)).outcome).toBe('complete');
+    for (const lines of [[net], [stackLine('app', { a: '1' })], [net]]) expect((await apply(lines)).outcome).toBe('complete');
     await command(prune);
     expect(live()).toEqual(['thing.a']);
     await destroy();

@@ -341,12 +341,12 @@ test('an unchanged unmanaged stack is adopted and never destroyed (R0.7, R1.69)'
   expect(line?.['entries']).toMatchObject([{ createdBy: 'adopted', key: 'infra/net' }]);
 });
 
-test('an unchanged stack of another scope is used without being claimed (R1.86)', async () => {
+test('an unchanged stack of another scope is refused, because that scope could destroy it (R1.86)', async () => {
   const self = createStackHarness();
   await self.harness.release(7, 'one', [stackLine('net', { a: '1' })]);
   const run = await awaitingApproval(self, [stackLine('net', { a: '1' })], 'two');
-  expect(run.outcome).toBe('complete');
-  expect(await self.harness.report(run.id)).toMatchObject({ managed: 0, lines: [{ status: 'unchanged' }] });
+  expect(run.outcome).toBe('failed');
+  expect(await self.harness.report(run.id)).toMatchObject({ managed: 0, lines: [{ problem: { code: 'OWNED_BY_OTHER_SCOPE' } }] });
 });
 
 test('a destroy uses the last applied commit, not a later failed one (I8, R0.15)', async () => {

@@ -53,7 +53,7 @@ export interface StackEntry extends StackInputs {
   /** The begun apply may write only after its state has been judged again. */
   readonly unverified?: true;
   /** The root moved here with its state. `entries`: the `sequence` of its earlier entries. `run`: the run that created the first. */
-  readonly succeeds?: { readonly entries: readonly string[]; readonly run: string };
+  readonly succeeds?: { readonly entries: readonly string[]; readonly run: string; readonly isOtherLine?: true };
   /** Current and earlier secret inputs, encrypted with the long-lived key. Used only for masking. */
   readonly secrets?: string;
 }
