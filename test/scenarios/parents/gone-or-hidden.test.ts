@@ -66,10 +66,15 @@ describe('a credential that may only have lost access', () => {
       { command: 'forget it --pr 1', expect: { exit: 0, status: 'complete', managed: 0, requests: 0 } },
     ]));
 
-  it('is not advised to forget a line that also has resources to keep', () =>
+  it('is advised to forget only the orphans of a line that also has resources to keep', () =>
     play(neon, [
       opened,
       { push: true, plan: planOf(lineOf(neon, { name: 'other' })) },
-      { command: 'prune --all', chaos: refuse('neon', 403), expect: { lines: { it: { code: 'DESTROY_FAILED', says: '!lockkeeper forget' } } } },
+      {
+        command: 'prune --all',
+        chaos: refuse('neon', 403),
+        expect: { lines: { it: { code: 'DESTROY_FAILED', says: '`lockkeeper forget it --orphans --pr 1`' } } },
+      },
+      { command: 'forget it --orphans --pr 1', expect: { exit: 0, ledger: { it: ['lockkeeper branch:other'] }, writes: 0 } },
     ]));
 });
