@@ -65,4 +65,8 @@ export async function fileAt(root: string, commit: string, path: string): Promis
 }
 
 const unreachableError = (remote: string, reason: string): LockkeeperError =>
-  new LockkeeperError({ code: 'CODE_HOST', message: `Cannot read from git remote ${remote}: ${reason}`, hint: 'Check that `git fetch` works here.' });
+  new LockkeeperError({
+    code: 'CODE_HOST',
+    message: `Cannot read from git remote ${remote}: ${reason}`,
+    hint: 'Check that `git fetch` works here. If the repository was deleted, see `lockkeeper retire --help`.',
+  });

@@ -14,7 +14,7 @@ import { createRun } from '../../store/runs/create-run.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey, scopePath } from '../../table/keys.ts';
 import { findOnCodeHost } from '../requests/find-repository.ts';
-import { formerPlan, storedPlans } from '../requests/stored-plans.ts';
+import { planOfScope } from '../requests/stored-plans.ts';
 
 /**
  * Starts a destroy or forget in every scope of a repository that GitHub no longer has. Its policy and approvers are gone too, so IAM's
@@ -76,13 +76,13 @@ async function liftFreezes(ports: Ports, repository: string, scopes: readonly Oc
 }
 
 async function startRemoval(ports: Ports, repository: Repository, { address }: OccupiedScope, { id, action, person }: RetireCommand): Promise<string> {
-  const { plan, environment, scope } = address;
+  const { environment, scope } = address;
   const owner = scopeOwner(scope);
   const ref = typeof owner === 'object' ? owner : {};
   return createRun(ports, `${id}#${scope}`, {
     intent: action === 'forget' ? 'prune' : 'destroy',
     repository,
-    plan: formerPlan([], await storedPlans(ports, address), plan) ?? { name: plan, path: plan },
+    plan: await planOfScope(ports, [], address),
     environment,
     scope,
     commit: (await readHead(ports.table, scopeKey(address)))?.history.at(-1)?.sha ?? '0'.repeat(40),

@@ -1,5 +1,4 @@
 import type { InboundEventOf } from '../../../events/inbound-event.ts';
-import type { Policy } from '../../model/config/policy.ts';
 import { planFileAt } from '../../plan/plan-path.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { type EventRun, isExcludedBot, policyOf, runsFor } from '../../policy/policy.ts';
@@ -10,6 +9,7 @@ import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { scopeKey } from '../../table/keys.ts';
 import { findPolicy, policyIfAny, showBrokenPolicy } from '../requests/policy.ts';
 import { listScopeAddresses } from '../requests/scopes.ts';
+import { planOfScope } from '../requests/stored-plans.ts';
 import { type RunTrigger, triggerOf } from '../requests/trigger.ts';
 import { planMerge } from './plan-merge.ts';
 import { showExcludedBot, showFork, showNothingToDo, showStillManaged } from './skipped-checks.ts';
@@ -73,13 +73,19 @@ export async function startPullRequestRuns(ports: Ports, trigger: RunTrigger, re
  * Starts one run for each existing scope of a closed pull request, even if the policy is unreadable or no longer lists it. Each run confirms
  * with GitHub that the pull request is closed.
  */
-async function startCleanupRuns(ports: BasePorts & Pick<Ports, 'codeHost'>, trigger: RunTrigger, repository: Repository, at: PullRequestCommit): Promise<void> {
+async function startCleanupRuns(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects'>,
+  trigger: RunTrigger,
+  repository: Repository,
+  at: PullRequestCommit,
+): Promise<void> {
   const policy = (await policyIfAny(ports, repository)) ?? policyOf();
   for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), runsFor(policy, { kind: 'pull_request' }))) {
     const { plan, environment } = address;
     if (!(await readHead(ports.table, scopeKey(address)))) continue;
+    const { path } = await planOfScope(ports, policy.plans, address);
     // mutation-point: pull-request.closed-run
-    await createRun(ports, trigger.start, buildPullRequestRun(trigger, repository, at, { plan, environment, path: pathOf(policy, plan) }));
+    await createRun(ports, trigger.start, buildPullRequestRun(trigger, repository, at, { plan, environment, path }));
   }
 }
 
@@ -99,6 +105,3 @@ export function buildPullRequestRun({ by }: RunTrigger, repository: Repository, 
 }
 
 const scopeOf = ({ defaultBranch }: Repository, { number, branch }: PullRequestCommit): string => scopeName({ pullRequest: number, branch, defaultBranch });
-
-/** A destroy does not read the plan file, so the fallback path for an unlisted plan is only for display. */
-const pathOf = ({ plans }: Policy, plan: string): string => plans.find(({ name }) => name === plan)?.path ?? (policyOf().plans[0]?.path as string);

@@ -85,3 +85,10 @@ export function listedPlan(listed: readonly PlanSource[], nameOrPath: string): P
   const found = planWithPath(listed, nameOrPath) ?? listed.find(({ name }) => name === nameOrPath);
   return found && { name: found.name, path: found.path };
 }
+
+/** The plan of a stored scope. Receipts and suggested commands repeat its path, so one that left the policy must not get another plan's. */
+export async function planOfScope(ports: StatePorts, listed: readonly PlanSource[], address: ScopeAddress): Promise<PlanSource> {
+  const { plan: name } = address;
+  const found = listed.find((plan) => plan.name === name) ?? formerPlan(listed, await storedPlans(ports, address), name);
+  return { name, path: found?.path ?? name };
+}

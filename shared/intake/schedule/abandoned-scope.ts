@@ -2,7 +2,7 @@ import type { Policy } from '../../model/config/policy.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { environmentsOf } from '../../model/run/run-scope.ts';
 import { scopeOwner } from '../../plan/scope.ts';
-import { isProtected, policyOf } from '../../policy/policy.ts';
+import { isProtected } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { type Head, readHead } from '../../store/ledger/head.ts';
@@ -11,6 +11,7 @@ import { createRun, type NewRun } from '../../store/runs/create-run.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readRun } from '../../store/runs/run-store.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { planOfScope } from '../requests/stored-plans.ts';
 
 /**
  * `kept`: the pull request or branch exists, or its state is unknown. `empty`: the scope has no resources. `refused`: it is protected or
@@ -29,7 +30,7 @@ interface CleanUpTarget {
  * cost no GitHub request.
  */
 export async function destroyIfAbandoned(
-  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects'>,
   { repository, policy }: CleanUpTarget,
   address: ScopeAddress,
 ): Promise<CleanUpOutcome> {
@@ -43,13 +44,11 @@ export async function destroyIfAbandoned(
   const left = await findAbandonedRef(ports, repository, address, head);
   if (left === 'kept' || left === 'refused') return left;
   if (touchesProtectedEnvironment(policy, address, ledger)) return refuse(ports, address, 'the scope has resources in a protected environment');
-  const { plan, environment } = address;
-  const path = (policy.plans.find(({ name }) => name === plan) ?? policyOf().plans[0])?.path as string;
   const run: NewRun = {
     intent: 'follow',
     repository,
-    plan: { name: plan, path },
-    environment,
+    plan: await planOfScope(ports, policy.plans, address),
+    environment: address.environment,
     scope: address.scope,
     ...left,
     options: { busy: 'wait', cleanUp: true },

@@ -22,7 +22,10 @@ type Counts = Record<CleanUpOutcome | 'failed', number>;
  * fixed order, one batch per message, so a failing scope cannot block later ones. Failures are logged and retried the next night.
  * Does nothing locally, because git knows no pull requests and only the branches of one clone.
  */
-export async function cleanUp(ports: BasePorts & Pick<Ports, 'codeHost' | 'serves' | 'stackName'>, { after }: Pick<CleanUpMessage, 'after'>): Promise<void> {
+export async function cleanUp(
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects' | 'serves' | 'stackName'>,
+  { after }: Pick<CleanUpMessage, 'after'>,
+): Promise<void> {
   if (!ports.codeHost.deliveries) return;
   const until = ports.clock.now() + ports.timing.functionTimeout / 2;
   const counts: Counts = { kept: 0, empty: 0, refused: 0, tended: 0, removing: 0, failed: 0 };
@@ -79,7 +82,7 @@ async function loadRepositoryAndPolicy(
 }
 
 const cleanUpScope = async (
-  ports: BasePorts & Pick<Ports, 'codeHost'>,
+  ports: BasePorts & Pick<Ports, 'codeHost' | 'objects'>,
   target: Parameters<typeof destroyIfAbandoned>[1],
   address: ScopeAddress,
 ): Promise<keyof Counts> => (await logFailure(ports, { ...address }, () => destroyIfAbandoned(ports, target, address))) ?? 'failed';
