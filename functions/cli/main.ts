@@ -9,7 +9,7 @@ import type { Context } from './model/context.ts';
 import { Interrupted, interruptedExit, interruptedProblem } from './model/interrupted.ts';
 import { type Console, createConsole } from './output/console.ts';
 import { failureEnvelope } from './output/envelope.ts';
-import { problemWithFlags } from './output/next-command.ts';
+import { problemWithFlags, withFlags } from './output/next-command.ts';
 import { printResult } from './output/print-result.ts';
 import { errorText } from './output/problem-text.ts';
 import { onInterrupt } from './signals.ts';
@@ -78,7 +78,8 @@ async function run(argv: readonly string[], console: Console, context: Context):
   const { invocation, cwd } = resolveProjectFolder(resolveStartFolder(context.cwd, parsed.invocation), parsed.invocation);
   const name = invocation.ingest === undefined ? (invocation.command as CommandName) : 'drift ingest';
   outlivesReader = name === 'mcp';
-  const result = await execute(name, invocation, { ...context, cwd });
+  const reporter = { ...console, note: (text: string) => console.note(withFlags(text, invocation)) };
+  const result = await execute(name, invocation, { ...context, cwd, reporter });
   if (result.verbatim && !invocation.json) process.stdout.write(result.text(console.screen));
   else printResult(console, invocation, result);
   await result.stopped;

@@ -9,6 +9,7 @@ import { findRun } from '../../../shared/store/runs/find-run.ts';
 import { type RunEvent, readLog } from '../../../shared/store/runs/run-log.ts';
 import type { Input } from '../model/input.ts';
 import type { CommandResult } from '../model/result.ts';
+import { problemOfRunWithFlags } from '../output/next-command.ts';
 import { listedRun, runRows } from './runs.ts';
 import type { View } from './view.ts';
 import { readCommand } from './view.ts';
@@ -16,10 +17,12 @@ import { readCommand } from './view.ts';
 export const logCommand = readCommand<Input<'run'>>(log);
 
 /** Lists a run's events, oldest first. @throws LockkeeperError NOT_FOUND, USAGE */
-export async function log({ store, repository, run: wanted }: View): Promise<CommandResult> {
+export async function log({ store, repository, run: wanted, flags }: View): Promise<CommandResult> {
   if (wanted === undefined) throw new LockkeeperError({ code: 'USAGE', message: 'A run id is required.', hint: 'List recent runs with `lockkeeper runs`.' });
-  const run = listedRun(await findRun(store, repository.id, wanted));
-  const [events, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);
+  const found = await findRun(store, repository.id, wanted);
+  const run = listedRun(found);
+  const [logged, stops] = await Promise.all([readLog(store, run.run), readStaleRecords(store, run.run)]);
+  const events = logged.map((event) => (event.problem ? { ...event, problem: problemOfRunWithFlags(event.problem, flags, found) } : event));
   return {
     exit: 0,
     document: { ...run, events, stops },

@@ -4,6 +4,7 @@ import { listed } from '../../../shared/errors/quoted.ts';
 import type { PlanChoice } from '../backends/backend.ts';
 import type { Input, LineVerb, RunCommand } from '../model/input.ts';
 import { buildLineCommand, ledgerOptions, moveTarget, worksFromLedger } from '../model/input.ts';
+import { problemWithFlags } from '../output/next-command.ts';
 import { runResult, withTimeout } from '../output/run-result.ts';
 import type { CommandHandler } from './command.ts';
 import { forEachPlan } from './each-plan.ts';
@@ -20,7 +21,7 @@ export function runCommand(intent: RunCommand, lineCommand?: LineCommandRequest)
     return forEachPlan(input, plans, async (selected) => {
       const { report, facts, timeout } = await backend.run({ ...selected, ...target, intent, options, lineCommand });
       const result = runResult(report, selected, facts);
-      return timeout ? withTimeout(result, timeout) : result;
+      return timeout ? withTimeout(result, problemWithFlags(timeout, input, report)) : result;
     });
   };
 }
