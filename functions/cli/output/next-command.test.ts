@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { decisionCommands, envelopeWithFlags, type HintFlags, withFlags } from './next-command.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
+import { decisionCommands, envelopeWithFlags, type HintFlags, problemOfRunWithFlags, withFlags } from './next-command.ts';
 
 const digest = '3f2a9c81e4d0b6a7'.repeat(4);
 
@@ -63,4 +64,13 @@ it('names the command in a help hint, and the installation in a setup hint', () 
   const expected = '`lockkeeper apply --help`, `lockkeeper setup --stack Staging`';
   expect(withFlags('`lockkeeper <command> --help`, `lockkeeper setup`', given)).toBe(expected);
   expect(withFlags(expected, given)).toBe(expected);
+});
+
+it('completes a logged problem for its run, and does not suggest retrying a dashboard request', () => {
+  const run = { id: digest, environment: 'production', branch: 'main', plan: { path: 'data.yaml' }, options: {} } as Run;
+  const problem = { code: 'INTERRUPTED', message: 'It crashed.', hint: 'See `lockkeeper show`, then run `lockkeeper retry`.' } as const;
+  const hintOf = (of: Run) => problemOfRunWithFlags(problem, { sim: true, local: false, stateDir: '.lockkeeper', pr: 7 }, of).hint;
+  const show = 'See `lockkeeper show --env production --branch main --plan data.yaml --sim`';
+  expect(hintOf(run)).toBe(`${show}, then run \`lockkeeper retry 3f2a9c81e4d0 --sim\`.`);
+  expect(hintOf({ ...run, options: { ticked: {} } } as Run)).toBe(`${show}, then select the dashboard checkbox again.`);
 });

@@ -1,8 +1,9 @@
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { isPlainMap } from '../../../shared/errors/quoted.ts';
-import { type CommandContext, completeCommand, completeCommands, stateFlags } from '../../../shared/model/run/complete-commands.ts';
+import { type CommandContext, completeCommand, completeCommands, contextOfRun, stateFlags } from '../../../shared/model/run/complete-commands.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
+import type { Run } from '../../../shared/model/run/run.ts';
 import { defaultPlanPath } from '../../../shared/model/run/suggested-commands.ts';
 import { completeProblem, completeReport, contextOfReport } from '../../../shared/render/text/complete-report.ts';
 import type { Invocation } from '../model/input.ts';
@@ -52,6 +53,10 @@ export function problemWithFlags(problem: Problem, given: HintFlags, report?: Ru
   const { hint = codes[problem.code].hint, ...rest } = completeProblem(problem, contextOf(given, report), report);
   return { ...rest, hint: withFlags(hint, given, report) };
 }
+
+/** Completes the commands of a problem that a run logged. */
+export const problemOfRunWithFlags = (problem: Problem, given: HintFlags, run: Run): Problem =>
+  completeProblem(problem, { ...contextOf(given), ...contextOfRun(run) }, run.options);
 
 /** Completes every command in a report. */
 export const reportWithFlags = (report: RunReport, given: HintFlags): RunReport => completeReport(report, contextOf(given, report));

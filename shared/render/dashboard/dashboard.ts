@@ -257,10 +257,10 @@ const footer = ({ previews }: DashboardData): string =>
   `${previews === 0 ? 'No active pull request previews' : count(previews, 'active pull request preview')} · Lockkeeper updates this issue automatically and overwrites manual edits.`;
 
 /** Replaces a disabled dashboard's body, so that no stale data or dead checkboxes remain. @param at when the change was detected, ISO 8601. */
-export const renderDisabledDashboard = ({ at, branch }: { readonly at: string; readonly branch: string }): string =>
+export const renderDisabledDashboard = ({ at, branch, stack }: { readonly at: string; readonly branch: string; readonly stack?: string | undefined }): string =>
   [
     rootMarker,
     `**This dashboard is disabled** as of ${formatUtc(at)} and is no longer updated. It is not enabled by ${code('lockkeeper.yaml')} on ${code(branch)}.`,
     '',
-    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${code('lockkeeper runs')} to list recent runs.`,
+    `Set ${code('dashboard: {enabled: true}')} to enable it again in this issue. Run ${qualifyCommands('`lockkeeper runs`', { stack })} to list recent runs.`,
   ].join('\n');

@@ -25,7 +25,7 @@ import {
 } from '../text/labels.ts';
 import { everyProblem, failedLines, isProblemOf } from '../text/outcome.ts';
 import { countByChangeType, lineChanges } from '../text/planned-changes.ts';
-import { type Place, placeOf, qualifyCommands } from '../text/qualify-commands.ts';
+import { expiryHints, type Place, placeOf, qualifyCommands } from '../text/qualify-commands.ts';
 import type { Block } from '../text/shorten.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { sideMarkup } from '../text/side.ts';
@@ -39,7 +39,7 @@ export function problemsSection(report: ShownReport): Block {
   const ofLines = bad.map((line) => `- ${code(line.id)} ${statusStyles[line.status].word}${line.problem ? `: ${format(line.problem)}` : '.'}`);
   return {
     head: '\n',
-    items: [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines],
+    items: [...ofRun.map((problem) => `- ${format(problem)}`), ...ofLines, ...expiryHints(report).map((hint) => `- ${message(hint)}`)],
     tail: '',
     left: (n) => count(n, 'error', 'errors'),
     rank: 0,

@@ -9,7 +9,7 @@ import { plain } from '../text/escape.ts';
 import { deletedResources, lineStyle } from '../text/labels.ts';
 import { everyProblem, failedLines, isProblemOf, outcomeOf, removalOf } from '../text/outcome.ts';
 import { lineChanges, plannedChanges } from '../text/planned-changes.ts';
-import { qualifyReport } from '../text/qualify-commands.ts';
+import { expiryHints, qualifyReport } from '../text/qualify-commands.ts';
 import type { ShownReport } from '../text/shown-report.ts';
 import { context, rowsThatFit, section, sections } from './block-kit.ts';
 import type { CardContext } from './card.ts';
@@ -82,7 +82,7 @@ function problems(report: ShownReport): ChatBlock[] {
   const bad = failedLines(report);
   const own = report.problem ? everyProblem(report.problem).filter((problem) => !bad.some((line) => isProblemOf(line, problem))) : [];
   const ofLines = bad.flatMap(({ id, problem }) => (problem ? [`${code(id, 60)} ${problemText(problem)}`] : []));
-  const all = [...own.map((problem) => problemText(problem)), ...ofLines];
+  const all = [...own.map((problem) => problemText(problem)), ...ofLines, ...expiryHints(report).map((hint) => message(hint))];
   const shown = rowsThatFit(all, maxItems.problems, maxLength.problems);
   const more = all.length > shown.length ? [`…and ${all.length - shown.length} more. See the check run.`] : [];
   return sections([...shown, ...more]);

@@ -37,3 +37,9 @@ function commentFor(command: string, place: Place): string | undefined {
   if (!isAccepted || completeCommand(bare, place) !== command || /['<]/.test(bare)) return undefined;
   return `/${bare.replace(' --until', ' until').replace(/ --reason "([^"]*)"/, ' $1')}`;
 }
+
+/** The next step after an approval request expired, unless the run's problem gives one. The dashboard gives it for its own requests. */
+export const expiryHints = (report: ShownReport): string[] =>
+  report.status === 'expired' && !report.problem && !report.ticked
+    ? [qualifyCommands('To request approval again, run `lockkeeper retry <run>`.', placeOf(report))]
+    : [];

@@ -93,7 +93,7 @@ async function publish(ports: BasePorts & Pick<Ports, 'codeHost' | 'stackName' |
     // A disabled dashboard accepts no new requests but finishes the existing ones.
     const isOver = !isOn && !current.some(isActiveRequest);
     const body = isOver
-      ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch })
+      ? renderDisabledDashboard({ at: off, branch: repository.defaultBranch, stack: ports.stackName })
       : renderDashboard(await loadDashboard(ports, repository, policy, current));
     assertClaimValid(ports, item);
     const savedIssue = issue ? await rewrite(issues, repository, issue, { body, title: policy.dashboard.title }) : await createDashboardIssue(finding, body);

@@ -6,7 +6,7 @@ steps:
   - open: feat
   - merge: true
   - tick: 3600
-    expect: { status: expired }
+    expect: { status: expired, comment: ["To request approval again", "`/lockkeeper retry "] }
   - comment: /lockkeeper approve $digest
     as: robin
     expect: { runs: [], comment: ["or the comment `/lockkeeper retry "] }
