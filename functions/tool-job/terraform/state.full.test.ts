@@ -60,7 +60,12 @@ describe.skipIf(isMissing)('with real tools', () => {
     }
     const merged = await plan('mock_outputs_merge_strategy_with_state = "deep_map_only"', 'ids');
     expect(merged, merged.words).toMatchObject({ plan: { outputs: { x: { value: '{"a":"real"}' } } } });
-    for (const setting of ['mock_outputs_merge_strategy_with_state = "shallow"', 'mock_outputs_merge_with_state = true', 'enabled = false', 'skip_outputs = true']) {
+    for (const setting of [
+      'mock_outputs_merge_strategy_with_state = "shallow"',
+      'mock_outputs_merge_with_state = true',
+      'enabled = false',
+      'skip_outputs = true',
+    ]) {
       const outcome = await plan(setting, 'more');
       expect(outcome, outcome.words).toMatchObject({ did: 'failed', message: expect.stringContaining('mock_outputs') });
     }

@@ -3,7 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
 import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
-import { listStack, type StateHolder, stateKeys, unlistStack } from '../../store/tool-jobs/state-index.ts';
+import { listStack, type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
 import { destroyableAddresses, seenState } from './entry.ts';
 import { findSharing, isOwnLine, isRecordedState, judgeState, latestStack, type StateOrigin } from './judge-state.ts';
 import { type StackApplyContext, saveEntry } from './record.ts';
@@ -54,7 +54,10 @@ function inherited(job: StackApplyContext, holder: StateHolder): Pick<StackEntry
   const from = holder.entry;
   const made = destroyableAddresses(from);
   const entries = [from.sequence, ...(from.stack?.succeeds?.entries ?? [])].slice(0, maxPredecessors);
-  return { ...(made === undefined ? { fresh: true } : { made }), succeeds: { entries, run: from.run, ...(isOwnLine(job, holder) ? {} : { isOtherLine: true }) } };
+  return {
+    ...(made === undefined ? { fresh: true } : { made }),
+    succeeds: { entries, run: from.run, ...(isOwnLine(job, holder) ? {} : { isOtherLine: true }) },
+  };
 }
 
 /** Lists the state as a job left it: a first apply gives it a lineage and resources. Keys that it no longer has are dropped. */

@@ -6,8 +6,8 @@ import { type Entry, entryOf, type LedgerLine } from '../../model/ledger/entry.t
 import { identityHash } from '../../model/ledger/identity.ts';
 import { knownState, type StackEntry } from '../../model/ledger/stack-entry.ts';
 import { isScan } from '../../model/run/run-kind.ts';
+import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../store/lease/state-index.ts';
 import { readRun, readRunLine } from '../../store/runs/run-store.ts';
-import { readStateHolders, type StateHolder, stateKeys, withoutPlan } from '../../store/tool-jobs/state-index.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { compareStates, continues, isStateOf } from './compare-states.ts';
 import { type ResolvedStack, stackLabel } from './job.ts';

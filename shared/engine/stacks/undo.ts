@@ -12,8 +12,8 @@ import { knownState, type SeenState, type StackEntry } from '../../model/ledger/
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
 import { recordStale } from '../../store/approvals/stale-plans.ts';
 import { type Claim, dropClaim, readClaim } from '../../store/lease/claim.ts';
+import { type StateHolder, stateKeys, unlistStack } from '../../store/lease/state-index.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { type StateHolder, stateKeys, unlistStack } from '../../store/tool-jobs/state-index.ts';
 import type { LedgerContext } from '../apply/intents.ts';
 import type { Removal } from '../remove/removal.ts';
 import { newestFirst } from '../remove/removal-effects.ts';

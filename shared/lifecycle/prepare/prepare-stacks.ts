@@ -13,10 +13,10 @@ import { environmentPolicy, policyOf } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import type { LeasePorts } from '../../store/lease/lease.ts';
+import { listEarlierStacks } from '../../store/lease/state-index.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readRunLines } from '../../store/runs/run-store.ts';
-import { listEarlierStacks } from '../../store/tool-jobs/state-index.ts';
 import { withWatchedFiles } from './watch-stacks.ts';
 
 /** The environment's tool settings from policy. Empty if policy has no `stacks` section, so older stacks can still be destroyed. */

@@ -13,9 +13,9 @@ import { assertReadableItem, isRecord } from '../../table/damaged.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
-import { readClaim } from '../lease/claim.ts';
-import type { LeasePorts } from '../lease/lease.ts';
 import { readLedger, readLedgerLine } from '../ledger/ledger-line.ts';
+import { readClaim } from './claim.ts';
+import type { LeasePorts } from './lease.ts';
 
 /** A stack's entry and the line that owns it. `scope` is a scope key. */
 export interface StateHolder {
