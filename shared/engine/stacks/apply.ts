@@ -43,6 +43,7 @@ import { failureProblem, listAddresses, lostProblem, partialApplyNotes, wroteNot
 import { readUnselectedStack } from './read-only.ts';
 import { recordJobEnd, recordNoWrites, type StackApplyContext, saveEntry } from './record.ts';
 import { recordRelease } from './release.ts';
+import { relyingScopes, stackInUse } from './relying-scopes.ts';
 import { stackDrift, stackNames, stackResult } from './result.ts';
 import { hasBegunTool, judgedRecord, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
 import { deletesExisting } from './state-problem.ts';
@@ -117,6 +118,8 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
     const problem = stackOwnedByOther(op, hand.stack, identity, claim.owner, { scope, line: line.spec.id });
     return { result: { ...emptyResult, status: 'blocked', problem } };
   }
+  const users = run.gated ? undefined : await relyingScopes(ports.table, run, claim);
+  if (users) return { result: { ...emptyResult, status: 'blocked', problem: stackInUse(stackLabel(hand.stack), users) } };
   const before = known.entry && withEarlierJob(ports, known.entry, owned.ledger.left);
   const entry = begunEntry(owned, hand, before, isSettled(owned.ledger, before));
   guard.beforeWrite(ports.timing.storeTimeout);

@@ -28,6 +28,7 @@ import { checkStackRunnable, type ResolvedStack, requireToolPorts, type StackCom
 import { stateSequence } from './judge-state.ts';
 import { findHeir, heirText, judgeDestroy, wasThereBefore } from './keep-state.ts';
 import { failureProblem, lostProblem, partialApplyNotes, wroteNothing } from './problem.ts';
+import { relyingScopes } from './relying-scopes.ts';
 import { stackResult } from './result.ts';
 import { judgedRecord, runForPlan, runUnderLease, stateToJudge, type ToolRunStatus } from './run.ts';
 import { forgetCommand } from './state-problem.ts';
@@ -66,7 +67,10 @@ async function undoStack(job: StackUndoContext, entry: Entry, isRemoved: (entry:
   if (claim?.scope !== job.scope || claim.line !== job.ledger.line) return { ledger: await removeEntry(job, entry, previousUndoOutcome(job)) };
   const keep = (why: string, record?: ToolRecord, by = job) => release(by, entry, claim, { kept: [`${entry.label} (${why})`] }, record);
   // A running job is followed to its end.
-  const heir = isJobOpen(job.ledger.external) && job.ledger.external.run === job.run.id ? undefined : await findHeir(job, entry, isRemoved);
+  const isRunning = isJobOpen(job.ledger.external) && job.ledger.external.run === job.run.id;
+  const users = isRunning ? undefined : await relyingScopes(job.ports.table, job.run, claim);
+  if (users) return keep(`still used by ${users}`);
+  const heir = isRunning ? undefined : await findHeir(job, entry, isRemoved);
   if (heir) return keep(heirText(job, heir), undefined, await transferOwnership(job, entry, heir));
   const known = withEarlierJob(job.ports, entry, job.ledger.left);
   if (known.createdBy === 'adopted') return keep(wasThereBefore);
@@ -252,6 +256,8 @@ export async function planStackRemoval(
   const claim = await readClaim(ports, entry);
   if (claim?.scope !== job.scope || claim.line !== job.ledger.line) return none;
   const keep = (why: string): PlannedRemoval => ({ ...none, left: [`${entry.label} (${why})`] });
+  const users = line.tool ? undefined : await relyingScopes(ports.table, run, claim);
+  if (users) return keep(`still used by ${users}`);
   const heir = line.tool ? undefined : await findHeir(job, entry, only);
   if (heir) return keep(heirText(job, heir));
   const known = withEarlierJob(ports, entry, job.ledger.left);

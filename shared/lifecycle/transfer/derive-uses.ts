@@ -83,13 +83,14 @@ async function unlessUnreadable<T>(work: () => Promise<T>): Promise<T | undefine
 interface Reliance {
   readonly receipt: LatestReceipt;
   readonly line: LineReport;
-  readonly key: string;
+  /** Absent for a stack, whose key a receipt does not name. */
+  readonly key?: string;
 }
 
 async function deriveScope(ports: Ports, scope: string, everyEntry: () => Promise<Entry[]>): Promise<void> {
   for (const reliance of await reliancesOf(ports, scope)) {
     await unlessUnreadable(async () => {
-      for (const identity of await identitiesOf(ports, reliance, everyEntry)) await recordUse(ports, scope, reliance, identity);
+      for (const identity of await identitiesOf(ports, scope, reliance, everyEntry)) await recordUse(ports, scope, reliance, identity);
     });
   }
 }
@@ -106,6 +107,10 @@ async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
       const keys = line.changes.filter(({ kind, key }) => kind === 'unchanged' && !held.has(`${line.adapter} ${key}`)).map(({ key }) => key);
       for (const key of keys) if (!found.has(`${line.adapter} ${key}`)) found.set(`${line.adapter} ${key}`, { receipt, line, key });
     }
+    for (const line of receipt.lines.filter((one) => isStack(ports, one) && one.status === 'unchanged')) {
+      const isHeld = receipt.ledger.some((one) => one.line === line.id && one.entries.length > 0);
+      if (!isHeld && !found.has(line.id)) found.set(line.id, { receipt, line });
+    }
     if (receipt.status !== 'complete' || receipt.ticked) continue;
     if (ports.stack === 'deployed') break;
     complete.add(receipt.plan.path);
@@ -114,30 +119,43 @@ async function reliancesOf(ports: Ports, scope: string): Promise<Reliance[]> {
 }
 
 /** A receipt does not name the account. The run's line does, until it expires; after that, every resource with the key counts. */
-async function identitiesOf(ports: Ports, { receipt, line, key }: Reliance, everyEntry: () => Promise<Entry[]>): Promise<Identity[]> {
+async function identitiesOf(ports: Ports, scope: string, { receipt, line, key }: Reliance, everyEntry: () => Promise<Entry[]>): Promise<Identity[]> {
   const ran = await readRunLine(ports.table, receipt.run, line.id);
+  if (key === undefined) return stacksOf(ports, scope, line, ran?.result?.stack?.key);
   const account = ran?.spec.account ?? ran?.result?.account;
   if (account) return [{ adapter: line.adapter, account, key }];
   return (await everyEntry()).filter((entry) => entry.adapter === line.adapter && entry.key === key && !entry.use);
 }
 
+/** The repository's stacks with the key. Once the run has expired, those of lines with the same id count. */
+async function stacksOf({ table }: Ports, scope: string, line: LineReport, key: string | undefined): Promise<Identity[]> {
+  const scopes = await liveScopes({ table }, scopeAddress(scope).repository);
+  const lines = (await inBatches(scopes, (other) => unlessUnreadable(() => readLedger(table, other)))).flatMap((ledger = []) => ledger);
+  return lines.flatMap(({ line: id, entries }) => entries.filter((one) => one.stack && (key === undefined ? id === line.id : one.key === key)));
+}
+
 /** Entry first, then the claim, as in any use. It needs no lease: the ledger write is conditional on the version, like the holder's. */
-async function recordUse(ports: Ports, scope: string, { receipt, line }: Reliance, identity: Identity): Promise<void> {
+async function recordUse(ports: Ports, scope: string, reliance: Reliance, identity: Identity): Promise<void> {
+  const { line } = reliance;
   const claim = await readClaim(ports, identity);
   const holder = { scope, line: line.id };
   if (!claim || claim.scope === scope || isUser(claim, holder)) return;
   const [head, owner] = await together([readHead(ports.table, scope), readLedgerLine(ports.table, claim.scope, claim.line)]);
   const owned = entryOf(owner, identity);
   if (!owned || !head || head.tombstone) return;
+  if (!owned.stack) await recordUseEntry(ports, scope, reliance, owned, head.fence);
+  const saved = await saveClaim(ports, identity, claim, { ...claim, users: [...(claim.users ?? []), holder] });
+  if (!saved) await recordUse(ports, scope, reliance, identity);
+}
+
+async function recordUseEntry(ports: Ports, scope: string, { receipt, line }: Reliance, owned: Entry, fence: number): Promise<void> {
   const facts = receipt.ledger.find((one) => one.line === line.id);
   const empty = { line: line.id, adapter: line.adapter, op: line.op, needs: facts?.needs ?? [], ...(facts?.protected && { protected: true }) };
-  await createLedgerLine(ports, scope, { fence: head.fence, deadline: 0 }, receipt.run, empty);
+  await createLedgerLine(ports, scope, { fence, deadline: 0 }, receipt.run, empty);
   const ledger = (await readLedgerLine(ports.table, scope, line.id)) as LedgerLine;
   const { adapter, op, opVersion, provider, account, key, id, label, fingerprint, recall, parent } = owned;
   const located = { ...(id !== undefined && { id }), ...(fingerprint && { fingerprint }), ...(recall && { recall }), ...(parent !== undefined && { parent }) };
   const use = { createdBy: 'adopted', use: true, run: receipt.run, fence: receipt.fence, sequence: ports.ids.fresh() } as const;
   const entries = [...ledger.entries, { adapter, op, opVersion, provider, account, key, label, ...located, ...use }];
-  if (!entryOf(ledger, identity)) await saveLedgerLine(ports, scope, { fence: ledger.fence, deadline: 0 }, receipt.run, ledger, { entries });
-  const saved = await saveClaim(ports, identity, claim, { ...claim, users: [...(claim.users ?? []), holder] });
-  if (!saved) await recordUse(ports, scope, { receipt, line, key }, identity);
+  if (!entryOf(ledger, owned)) await saveLedgerLine(ports, scope, { fence: ledger.fence, deadline: 0 }, receipt.run, ledger, { entries });
 }

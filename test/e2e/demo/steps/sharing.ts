@@ -34,6 +34,6 @@ export const sharing: Chapter = {
     const { kept } = await reportOf(context, closed);
     check(closed.outcome === 'complete' && branchNames(context).includes('reports'), 'production still has its database (I13)', branchNames(context));
     check(kept.join().includes('owned by main (production)'), 'the report says why it was kept', kept);
-    page.step(`#${pull.number} is abandoned and closed`, `Lockkeeper keeps ${kept.join()}`);
+    page.step(`kim approves, and #${pull.number} is abandoned and closed`, `Lockkeeper keeps ${kept.join()}`);
   },
 };
