@@ -27,18 +27,18 @@ import { ignoredNote } from '../inspect/ignored-drift.ts';
 import { shownChanges, withPendingCreates } from '../inspect/inspect.ts';
 import { recordedOnceOutputs } from '../inspect/once-outputs.ts';
 import { parentOf } from '../inspect/parent.ts';
+import { fingerprintOnceOutputs, storedOnceOutputs } from '../inspect/stored-once.ts';
 import { findUnmanagedAfterApply } from '../inspect/unmanaged.ts';
 import { decryptLineOutputs } from '../values/encrypted-outputs.ts';
 import { findFailedEvent, findFailedInput, type LineDependency, readDependencies, resolveLine } from '../values/inputs.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import { storeOutputs } from '../values/outputs.ts';
-import { notingFingerprints, renewEntries } from '../values/renew-entries.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { withheldOutputs } from '../values/secret-in-identity.ts';
-import { fingerprintOnceOutputs, storedOnceOutputs } from '../values/stored-once.ts';
 import { applyAction } from './action.ts';
 import { type ApplyOutcome, applyLine, driftOf } from './apply-line.ts';
 import { applyStep } from './apply-step.ts';
+import { notingFingerprints, renewEntries } from './renew-entries.ts';
 
 /** Applies one claimed line and returns the job's result. */
 export async function runApplyJob(ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets): Promise<JobOutcome> {

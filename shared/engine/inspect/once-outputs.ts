@@ -9,8 +9,8 @@ import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import type { FingerprintKey } from '../../secrets/keys.ts';
-import { recreateAdvice } from '../values/recreate-advice.ts';
 import type { EvaluatedResource, InspectContext } from './context.ts';
+import { recreateAdvice } from './recreate-advice.ts';
 
 /**
  * Once-only outputs are values, such as generated passwords, that a provider returns only on create. The producer's entry stores their
@@ -18,7 +18,7 @@ import type { EvaluatedResource, InspectContext } from './context.ts';
  * older versions: a resource that still has it is left unchanged, and one that would need it is refused.
  */
 
-export { fingerprintOnceOutputs } from '../values/stored-once.ts';
+export { fingerprintOnceOutputs } from './stored-once.ts';
 
 export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'line'>, outputs: Outputs): Outputs {
   const declared = declaredOutputs(op, line.spec.params);

@@ -6,8 +6,8 @@ import { fingerprint } from '../../secrets/fingerprint.ts';
 import type { Holder } from '../../store/lease/claim.ts';
 import { holderLabel } from '../../store/lease/uses.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { hasLostOnceOutputs } from '../values/stored-once.ts';
 import type { ApplyContext, EvaluatedResource, InspectContext } from './context.ts';
+import { hasLostOnceOutputs } from './stored-once.ts';
 
 /**
  * `lockkeeper recreate` replaces a resource in one run: mark the entry, delete the resource, turn the entry into an intent, then create as

@@ -1,4 +1,4 @@
-import { producersToRecreate, recreateCommand } from '../../engine/values/recreate-advice.ts';
+import { producersToRecreate, recreateCommand } from '../../engine/inspect/recreate-advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { listed } from '../../errors/quoted.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';

@@ -11,8 +11,8 @@ import type { RunLine } from '../../model/run/run-line.ts';
 import { canDecrypt, decrypt, encrypt } from '../../secrets/encryption.ts';
 import { type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import type { EvaluatedResource, InspectContext } from '../inspect/context.ts';
-import { registerOutput } from './encrypted-outputs.ts';
+import { registerOutput } from '../values/encrypted-outputs.ts';
+import type { EvaluatedResource, InspectContext } from './context.ts';
 
 type Producer = Pick<InspectContext, 'ports' | 'run' | 'op' | 'line'>;
 

@@ -4,10 +4,10 @@ import type { WorkerPorts } from '../../runtime/ports.ts';
 import { canDecrypt, decrypt, encrypt, encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { originalContext } from '../apply/original-value.ts';
 import type { ApplyContext } from '../inspect/context.ts';
-import { previousContext } from './encrypted-value.ts';
-import { onceOutputsContext } from './stored-once.ts';
+import { onceOutputsContext } from '../inspect/stored-once.ts';
+import { previousContext } from '../values/encrypted-value.ts';
+import { originalContext } from './original-value.ts';
 
 /** A fingerprint cannot be converted without its text, so the job notes each one that it computes. */
 export function notingFingerprints(ports: WorkerPorts): WorkerPorts {

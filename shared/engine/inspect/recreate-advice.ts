@@ -6,7 +6,7 @@ import { scopeFlagsOf, shellQuote } from '../../model/run/suggested-commands.ts'
 import { outputsIn } from '../../plan/references.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { readLinesOfRound } from '../../store/runs/run-store.ts';
-import type { InspectContext } from '../inspect/context.ts';
+import type { InspectContext } from './context.ts';
 import { holdsOnceOutputs } from './stored-once.ts';
 
 type Job = Pick<InspectContext, 'ports' | 'run'>;
