@@ -1,6 +1,7 @@
 /** Plays a history on a host, then removes every scope. */
-import { type Random, randomOf } from '../interleaving/random.ts';
+
 import { suggestionsIn } from '../../scenarios/advice/suggestions.ts';
+import { type Random, randomOf } from '../interleaving/random.ts';
 import type { Host, OpenHost, Result, Watcher } from './hosts/host.ts';
 import type { History } from './model/generate.ts';
 import { type Action, abandon, performStep, type Step } from './model/moves.ts';

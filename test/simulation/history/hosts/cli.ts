@@ -16,6 +16,7 @@ import { problemOf } from '../../../../shared/errors/error.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
 import { painter } from '../../../../shared/render/terminal/paint.ts';
+import { suggestionsIn } from '../../../scenarios/advice/suggestions.ts';
 import { type Branch, environmentsOf, isLive, plansOf, type Repository } from '../model/repository.ts';
 import { type Checkout, createCheckout } from './checkout.ts';
 import type { Actor, Host, Resource, Resources, Watcher } from './host.ts';
@@ -37,6 +38,7 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
   const [waiting, done]: [Job[], Job[]] = [[], []];
   /** By run id, so that an approval or a retry acts as the command that it continues. */
   const actors = new Map<string, Actor>();
+  const notes: string[] = [];
 
   function actorOf(repository: Repository, branch: Branch, typed: Invocation, report: RunReport): Actor {
     const earlier = actors.get(report.run) ?? [...actors].find(([id]) => typed.run !== undefined && id.startsWith(typed.run))?.[1];
@@ -57,7 +59,7 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
   }
 
   function run(cwd: string, typed: Invocation): Promise<CommandResult> {
-    const reporter = { note: () => undefined, progress: { show: () => undefined, clear: () => undefined } };
+    const reporter = { note: (text: string) => void notes.push(text), progress: { show: () => undefined, clear: () => undefined } };
     const context = { cwd, environment, reporter, redactor: createRedactor(), signal: new AbortController().signal, log: () => undefined, version: 'history' };
     return execute(typed.command as CommandName, typed as never, context);
   }
@@ -88,13 +90,18 @@ export async function openCli(repositories: readonly Repository[], watcher: Watc
     });
   }
 
-  /** Applies each plan of a live branch, and destroys each plan of another. */
+  /** Applies each plan of a live branch. Destroys the scopes of another, and then the plans that `destroy` says it left. */
   async function runJob({ repository, branch }: Job): Promise<void> {
-    const pull = branch.pullRequest === undefined ? [] : [['--pr', String(branch.pullRequest)]];
-    const scopes = isLive(branch) ? [pull[0] ?? []] : [...pull, ...(branch.state === 'deleted' ? [['--branch', branch.name]] : [])];
-    for (const environment of environmentsOf(repository, branch))
-      for (const { path } of isLive(branch) ? plansOf(repository, branch) : repository.main.tip.tree)
-        for (const scope of scopes) await command(repository, branch, [isLive(branch) ? 'apply' : 'destroy', '--env', environment, ...scope, '--plan', path]);
+    const pull = branch.pullRequest === undefined ? [] : ['--pr', String(branch.pullRequest)];
+    if (isLive(branch)) {
+      for (const environment of environmentsOf(repository, branch))
+        for (const { path } of plansOf(repository, branch)) await command(repository, branch, ['apply', '--env', environment, ...pull, '--plan', path]);
+      return;
+    }
+    notes.length = 0;
+    if (pull.length > 0) await command(repository, branch, ['destroy', ...pull]);
+    if (branch.state === 'deleted') await command(repository, branch, ['destroy', '--branch', branch.name]);
+    for (const { argv } of suggestionsIn(notes.join('\n'))) if (argv[0] === 'destroy') await command(repository, branch, argv);
   }
 
   return {

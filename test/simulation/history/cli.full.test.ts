@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { foundOn } from './found.ts';
+import { play, searchHistories, seedsFrom, traceText } from './search.ts';
+
+test('generated histories break no rule with the CLI', async () => {
+  expect((await searchHistories('cli', seedsFrom(1, 5)))['shared']).toBeGreaterThan(0);
+});
+
+test.each(foundOn('cli'))('$file breaks no rule', async (history) => {
+  expect(traceText(await play('cli', history))).toMatch(/No rule was broken\.$/);
+});

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { foundOn } from './found.ts';
+import { play, searchHistories, seedsFrom, traceText } from './search.ts';
+
+test('generated histories break no rule on an installation, and reach the situations that the rules are about', async () => {
+  const seen = await searchHistories('installation', seedsFrom(101, 120));
+  const situations = ['shared', 'deleted by exception', 'close complete', 'prune complete', 'forget complete', 'apply superseded', 'advice prune'];
+  expect(Object.keys(seen)).toEqual(expect.arrayContaining(situations));
+});
+
+test.each(foundOn('installation'))('$file breaks no rule', async (history) => {
+  expect(traceText(await play('installation', history))).toMatch(/No rule was broken\.$/);
+});
