@@ -137,8 +137,7 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
       const isGivenUp = lines.every(({ plan, line }) => plan === actor.plan && (actor.does !== 'forget' || (actor.only ?? line) === line));
       if (hold.dropped || (removes && (isGivenUp || (hold.plan === actor.plan && actor.does === 'undo')))) scope.holds.delete(key);
     }
-    if (actor.does === 'forget' && !ending)
-      for (const [key, lines] of scope.declarers) if (actor.only === undefined || lines.has(actor.only)) spare(key, scope);
+    if (actor.does === 'forget') for (const [key, lines] of scope.declarers) if (actor.only === undefined || lines.has(actor.only)) spare(key, scope);
     if (actor.does !== 'apply') for (const [id, owner] of owners) if (owner === scope) owners.delete(id);
   }
 
