@@ -59,7 +59,10 @@ export const stackIdentity = (adapter: string, account: Readonly<Record<string, 
 export function stackOwnedByOther(op: Parameters<typeof ownedByOther>[0], stack: StackLine, { key }: Identity, owner: Owner, own: Owner): Problem {
   const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
   return problem.hint === undefined
-    ? { ...problem, hint: 'Give this line its own `workspace`, such as `shop-${ctx.slug}`, or release the stack in the other scope.' }
+    ? {
+        ...problem,
+        hint: 'Give this line its own `workspace`, such as `shop-${ctx.slug}`, or have the other scope forget its line, which keeps the resources.',
+      }
     : problem;
 }
 

@@ -1,8 +1,9 @@
+import { posix } from 'node:path';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import type { Run } from '../../model/run/run.ts';
+import type { PlanSource, Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
@@ -12,7 +13,7 @@ import { grantLease } from '../../store/lease/lease.ts';
 import type { Head } from '../../store/ledger/head.ts';
 import { ensureHead, finalizedBy, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger, removeLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { receiptKey, storeReceipt } from '../../store/receipts/chain.ts';
+import { receiptKey, receiptsOf, storeReceipt } from '../../store/receipts/chain.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
@@ -20,6 +21,7 @@ import { scopeKey, scopePath } from '../../table/keys.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
 import { checkBranchState } from '../prepare/check-commit.ts';
+import { plansInPolicy } from '../prepare/scope-plans.ts';
 import type { LeasedScope } from './transfer-line.ts';
 import { transferLine } from './transfer-line.ts';
 
@@ -33,9 +35,29 @@ const longLived: ReadonlySet<string> = new Set(['main', 'master']);
 export async function predecessorOf(ports: Ports, run: Run): Promise<ScopeAddress | undefined> {
   const { pullRequest, branch, repository } = run;
   if (pullRequest === undefined || branch === '' || branch === repository.defaultBranch || longLived.has(branch)) return undefined;
-  const address = { ...runAddress(run), scope: scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch }) };
-  if (!(await readHead(ports.table, scopeKey(address)))) return undefined;
-  return (await isHeadBranch(ports, run, pullRequest)) ? address : undefined;
+  const own = { ...runAddress(run), scope: scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch }) };
+  const address = (await readHead(ports.table, scopeKey(own))) ? own : await underFormerPlanName(ports, run, own);
+  return address && (await isHeadBranch(ports, run, pullRequest)) ? address : undefined;
+}
+
+/** The branch's scope in a plan that has left the policy and last applied the run's plan file, as after a rename (P11). */
+async function underFormerPlanName(ports: Ports, run: Run, own: ScopeAddress): Promise<ScopeAddress | undefined> {
+  const heads = await ports.table.list({ index: 'repo', partition: own.repository, prefix: `scope#${own.scope}#` });
+  const others = heads
+    .map((item) => item['address'] as ScopeAddress)
+    .filter(({ environment, scope }) => environment === own.environment && scope === own.scope);
+  if (others.length === 0) return undefined;
+  const listed: readonly PlanSource[] = run.options.plans ?? (await plansInPolicy(ports, run)).plans;
+  for (const other of others.filter(({ plan }) => !listed.some(({ name }) => name === plan))) {
+    const paths = new Set<string>();
+    for await (const { plan } of receiptsOf(ports.objects, scopePath(other))) {
+      paths.add(posix.normalize(plan.path));
+      // A local ledger may hold the entries of several files.
+      if (ports.stack === 'deployed') break;
+    }
+    if (paths.size === 1 && paths.has(posix.normalize(run.plan.path))) return other;
+  }
+  return undefined;
 }
 
 async function isHeadBranch(ports: Ports, { repository, branch }: Run, number: number): Promise<boolean> {
