@@ -32,7 +32,10 @@ export function decrypt(key: EncryptionKey, encrypted: string, associatedData: s
   const [format, keyId, nonce, body, ...more] = encrypted.split('.');
   if (format !== version || !keyId || !nonce || !body || more.length > 0) throw unreadable('this version does not support its format');
   if (!canDecrypt(key, encrypted) && key.retired?.includes(keyId))
-    throw unreadable(`its key ${keyId} was retired or lost`, 'Apply the plan to store the value again, then repeat this command.');
+    throw unreadable(
+      `its key ${keyId} was retired or lost`,
+      'Apply a plan that has this line, so that the value is stored again, then repeat this command. Or forget the line, which leaves its resources in place.',
+    );
   if (!canDecrypt(key, encrypted)) throw unreadable(`it was encrypted with key ${keyId}, but the current key is ${key.id}`);
 
   const bytes = Buffer.from(body, 'base64url');

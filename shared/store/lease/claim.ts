@@ -34,7 +34,7 @@ export const isSameHolder = (a: Holder | undefined, b: Holder): boolean => a?.sc
 export const isUser = (claim: Claim | undefined, holder: Holder): boolean => claim?.users?.some((user) => isSameHolder(user, holder)) === true;
 
 // mutation-point: claim.read
-export async function readClaim(ports: LeasePorts, identity: Identity): Promise<Claim | undefined> {
+export async function readClaim(ports: Pick<LeasePorts, 'table'>, identity: Identity): Promise<Claim | undefined> {
   return claimOf(await ports.table.get(claimKey(identityHash(identity))));
 }
 

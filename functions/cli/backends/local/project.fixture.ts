@@ -43,7 +43,7 @@ export async function localProject(files: Files) {
   commit(files);
   const notes: string[] = [];
   async function run(line: string, folder = ''): Promise<CommandResult> {
-    const parsed = parseCommandLine([...line.split(' '), '--pr', '3'], 'test') as { invocation: Invocation };
+    const parsed = parseCommandLine([...line.split(' '), ...(line.startsWith('approve') ? [] : ['--pr', '3'])], 'test') as { invocation: Invocation };
     const { cwd, invocation } = resolveProjectFolder(join(root, folder), parsed.invocation);
     return execute(invocation.command as CommandName, invocation, {
       cwd,

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { CommandResult } from '../../model/result.ts';
 import { localProject, planOf, policyOf } from './project.fixture.ts';
 
 const [shop, billing] = ['shop/release.plan.yaml', 'billing/release.plan.yaml'];
@@ -103,4 +104,17 @@ it('undoes an apply under the name that its plan has now', async () => {
   await run(`apply --plan ${shop}`);
   await run(`undo ${report?.run}`);
   expect(live()).toEqual([]);
+});
+
+it('does not prune a line that was declared again while the prune waited for approval', async () => {
+  const policy = JSON.stringify({ version: 1, environments: { preview: { protected: true } } });
+  const { run, commit, live } = await localProject({ 'lockkeeper.yaml': policy, 'release.plan.yaml': planOf('cart') });
+  const approve = ({ report }: CommandResult) => run(`approve ${report?.question?.digest}`);
+  await approve(await run('apply'));
+  commit({ 'release.plan.yaml': planOf('other') });
+  await approve(await run('apply'));
+  const asked = await run('prune cart');
+  commit({ 'release.plan.yaml': planOf('cart', 'other') });
+  expect((await approve(asked)).report?.lines).toMatchObject([{ id: 'cart', problem: { code: 'RESOURCE_IN_USE' } }]);
+  expect(live()).toEqual(['cart', 'other']);
 });

@@ -7,7 +7,8 @@ import { retryRun } from '../../../../shared/lifecycle/control/retry.ts';
 import { phaseLabels } from '../../../../shared/model/phase/phase.ts';
 import type { RunReport } from '../../../../shared/model/run/report.ts';
 import type { Run, RunOptions } from '../../../../shared/model/run/run.ts';
-import { isCancelled } from '../../../../shared/model/run/run.ts';
+import { isCancelled, keepsResources } from '../../../../shared/model/run/run.ts';
+import { isRemoval } from '../../../../shared/model/run/run-kind.ts';
 import { runScope } from '../../../../shared/model/run/run-scope.ts';
 import { gitCodeHost } from '../../../../shared/platform/git/code-host.ts';
 import { plannedText } from '../../../../shared/render/text/outcome.ts';
@@ -15,6 +16,7 @@ import { findActiveFreeze } from '../../../../shared/store/freezes/active-freeze
 import { loadPolicy } from '../../../../shared/store/repositories/load-policy.ts';
 import { createRun } from '../../../../shared/store/runs/create-run.ts';
 import { logEvent } from '../../../../shared/store/runs/run-log.ts';
+import { readRun, saveRun } from '../../../../shared/store/runs/run-store.ts';
 import { buildUndoRun } from '../../../../shared/store/runs/undo.ts';
 import type { Checkout } from '../../checkout/release.ts';
 import type { Context } from '../../model/context.ts';
@@ -51,6 +53,13 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
   } = context;
   const polling = { progress, signal, everyMs: localPollMs };
   const store = (): Store => sessions.current().store;
+  /** A plan may have declared a resource again while its removal waited for approval, so the run checks the files as they are now. */
+  async function withCurrentPlans(run: Run): Promise<Run> {
+    if (!isRemoval(run.intent) || keepsResources(run) || run.phase !== 'awaiting') return run;
+    const known = await findKnownPlans(store(), { ...run, folder }, context);
+    const options = { ...run.options, ...(await storePlans(store(), known, [run.plan])) };
+    return (await saveRun(store(), run, { options })) ?? withCurrentPlans((await readRun(store().table, run.id)) as Run);
+  }
   return {
     get store() {
       return store();
@@ -63,7 +72,8 @@ export function createLocalWriter(sessions: RecoverableSession, { repository, fo
     resumeRuns: (exceptDigest) => resumeInterruptedRuns(sessions, polling, note, exceptDigest),
     waitForRun: (id) => followRun(sessions, id, polling),
     waitForDecision: ({ run, q }) => followRun(sessions, run, polling, q),
-    decide: submitDecision,
+    decide: async (_store, run, question, decision) =>
+      submitDecision(store(), decision.verdict === 'approve' ? await withCurrentPlans(run) : run, question, decision),
     async submit(run, { intent, restore }) {
       if (intent === 'cancel') {
         if (run.phase === 'done' && isCancelled(run)) note(`Run ${run.id.slice(0, 12)} was already cancelled. Showing its result.`);
