@@ -5,7 +5,7 @@
  * user removes or forgets the resource there, or when the scope applies a commit without it.
  */
 import type { Actor, Resource, Resources, Result } from './hosts/host.ts';
-import { type Declared, declaredBy } from './model/lines.ts';
+import { type Declared, declaredBy, suffixOf } from './model/lines.ts';
 import { type Branch, branchOf, environmentsOf, isLive, placeOf, plansOf, type Repository, scopeOf } from './model/repository.ts';
 
 export type Rule =
@@ -76,6 +76,8 @@ export interface Oracle {
 const isProtected = ({ environment }: Pick<Scope, 'environment'>): boolean => environment === 'production';
 const nameOf = ({ repository, environment, branch }: Scope): string => `${repository.name} ${environment} ${scopeOf(branch)}`;
 const describe = ({ does, plan }: Actor, by: Scope): string => `the ${does} of plan ${plan} in ${nameOf(by)}`;
+/** Also under an id from before a rename. */
+const hasLine = (ids: ReadonlySet<string>, line: string): boolean => [...ids].some((id) => suffixOf(id) === suffixOf(line));
 const isStack = (key: string): boolean => key.startsWith('root ');
 
 export function createOracle(repositories: readonly Repository[], initial: Resources): Oracle {
@@ -137,7 +139,7 @@ export function createOracle(repositories: readonly Repository[], initial: Resou
       const isGivenUp = lines.every(({ plan, line }) => plan === actor.plan && (actor.does !== 'forget' || (actor.only ?? line) === line));
       if (hold.dropped || (removes && (isGivenUp || (hold.plan === actor.plan && actor.does === 'undo')))) scope.holds.delete(key);
     }
-    if (actor.does === 'forget') for (const [key, lines] of scope.declarers) if (actor.only === undefined || lines.has(actor.only)) spare(key, scope);
+    if (actor.does === 'forget') for (const [key, lines] of scope.declarers) if (actor.only === undefined || hasLine(lines, actor.only)) spare(key, scope);
     if (actor.does !== 'apply') for (const [id, owner] of owners) if (owner === scope) owners.delete(id);
   }
 
