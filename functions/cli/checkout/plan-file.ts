@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname, extname, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { LockkeeperError, type Problem } from '../../../shared/errors/error.ts';
 import type { ActiveLine, Plan, ReleaseContext } from '../../../shared/model/config/plan.ts';
@@ -33,6 +33,7 @@ function similarFile(path: string): { hint?: string } {
   const stem = (name: string): string => name.toLowerCase().replace(/(\.(ya?ml|txt|json))+$|[-_. ]/g, '');
   const [folder, wanted] = [dirname(path), basename(path)];
   const found = existsSync(folder) ? readdirSync(folder).find((name) => name !== wanted && stem(name) === stem(wanted)) : undefined;
+  if (found !== undefined && extname(wanted) === '') return { hint: `Found ${found}. For this command, --plan takes a file, not a plan's name.` };
   return found === undefined ? {} : { hint: `Found ${found}: rename it to ${wanted}, or name it with --plan.` };
 }
 

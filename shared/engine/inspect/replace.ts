@@ -33,12 +33,14 @@ export function withReplacements(
   const changes = new Map(freshChanges().map((change) => [change.key, change]));
   return resources.map((resource): EvaluatedResource => {
     const { live, verdict, change, standing } = resource;
-    if (hasLostOnceOutputs(job, resource) && pendingReplacement(job, standing.entry)?.id !== live?.id)
+    const isKept = live !== undefined && job.op.retains?.(live) === true;
+    if (!isKept && hasLostOnceOutputs(job, resource) && pendingReplacement(job, standing.entry)?.id !== live?.id)
       return { ...resource, change: changes.get(change.key) ?? change, verdict: { do: 'replace', again: true } };
     if (!recreates) return resource;
     if (verdict.do === 'create') return pendingReplacement(job, standing.entry) ? { ...resource, verdict: { do: 'create' } } : resource;
     if (!live || isAlreadyRecreated(job, standing.entry)) return resource;
     if (mayReplace(job, resource, live)) {
+      if (isKept) return { ...resource, verdict: { do: 'refuse', problem: keptByPlan(job, change) } };
       return { ...resource, change: { ...(changes.get(change.key) ?? change), kind: 'create', replaces: true }, verdict: { do: 'replace' } };
     }
     if (verdict.do === 'refuse') return resource;
@@ -63,6 +65,12 @@ const ownedElsewhere = ({ line, run }: InspectContext, change: ResourceChange, o
   code: 'RESOURCE_IN_USE',
   message: `Cannot recreate line ${line.spec.id}: ${change.label} belongs to ${holderLabel(owner, run)}.`,
   hint: 'Recreate it there, or give this line a resource of its own.',
+});
+
+const keptByPlan = ({ line }: InspectContext, change: ResourceChange): Problem => ({
+  code: 'USAGE',
+  message: `Cannot recreate line ${line.spec.id}: it has \`destroy: keep\`, so ${change.label} is never deleted.`,
+  hint: 'Remove `destroy: keep` from the line, then repeat this command.',
 });
 
 const notOurs = ({ line, op }: InspectContext, change: ResourceChange) => ({

@@ -89,7 +89,7 @@ describe('the comment', () => {
     );
     expect(body).toContain('(plan `billing`)');
     expect(body).toContain('took over the lease of run `aaaa`');
-    expect(body).toContain('**Kept**, but no longer managed:\n- the branch main (existed before Lockkeeper managed it)');
+    expect(body).toContain('**Kept**, but no longer managed here:\n- the branch main (existed before Lockkeeper managed it)');
   });
 
   it('shows only literal values', () => {

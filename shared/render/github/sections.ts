@@ -62,7 +62,7 @@ export const alreadyAppliedSection = (report: ShownReport): Block =>
 
 /** Lists the resources that a destroy or rollback did not delete, with the reasons. */
 export const keptSection = (report: RunReport): Block =>
-  list(isRemoval(report.kind) ? '**Kept**, but no longer managed:' : '**Kept**:', report.kept, (n) => count(n, 'kept resource'), 3);
+  list(isRemoval(report.kind) ? '**Kept**, but no longer managed here:' : '**Kept**:', report.kept, (n) => count(n, 'kept resource'), 3);
 
 export function linesTable(report: RunReport): Block {
   const row = (line: LineReport) => {

@@ -61,7 +61,7 @@ export function renderTerminal(
     ...section('Drift', driftTexts(report), width),
     ...section('Not undone (these updates remain in effect)', report.notUndone, width),
     ...section(asTyped(`Already applied (run \`${undoCommand(report)}\` to remove the resources that this run created)`), report.stays ?? [], width),
-    ...section(isRemoval(report.kind) ? 'Kept, but no longer managed' : 'Kept', report.kept, width),
+    ...section(isRemoval(report.kind) ? 'Kept, but no longer managed here' : 'Kept', report.kept, width),
     ...section('Warnings', report.warnings.map(problemText), width),
     ...section('Decisions', decisionTexts(report), width),
     ...ownProblems(report).flatMap((problem, at) => [...(at === 0 ? [''] : []), ...problemRows(problem, '  ', width, `${paint('bad', '!')} `)]),

@@ -159,6 +159,7 @@ function pruneOutcome(report: RunReport): Outcome {
   if (report.forgets || report.movesTo !== undefined) return handoverOutcome(report);
   const pruned = report.lines.filter(deletedResources).length;
   if (report.lines.length === 0 && report.drift.length > 0) return { glyph: '🔎', title: `Would remove ${count(report.drift.length, 'orphan')}` };
+  if (pruned === 0 && report.kept.length > 0) return { glyph: '🗑️', title: 'Orphans dropped from the ledger; nothing was deleted' };
   return { glyph: '🗑️', title: pruned === 0 ? 'No orphans to remove' : `Orphans of ${count(pruned, 'line')} removed` };
 }
 

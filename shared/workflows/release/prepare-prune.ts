@@ -10,6 +10,7 @@ import type { Run } from '../../model/run/run.ts';
 import { keepsResources } from '../../model/run/run.ts';
 import { runScope } from '../../model/run/run-scope.ts';
 import { shellQuote } from '../../model/run/suggested-commands.ts';
+import { idPattern } from '../../plan/schema.ts';
 import { publish } from '../../reporting/publish/publish.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { orphanDrift } from '../../reporting/report/orphans.ts';
@@ -43,8 +44,7 @@ export async function preparePrune(ports: Ports, initial: Run): Promise<void> {
   const gate = await removalGate(ports, initial, wanted);
   if (gate.is === 'asked') return prepareRemovalForApproval(ports, initial, 'prune', ledger, gate);
   if (await endIfFrozen(ports, initial)) return;
-  const missing =
-    wanted.length === 0 && only !== undefined ? (keepsResources(initial) && !initial.options.orphans ? notRecorded : noOrphans)(only, ledger) : undefined;
+  const missing = wanted.length === 0 && only !== undefined ? nothingToRemove(initial, only, ledger) : undefined;
   const problem = missing ?? (gate.is === 'refused' ? gate.problem : undefined);
   if (problem) return closeEarly(ports, initial, 'failed', problem.message, problem);
   const run = await setRunKind(ports, initial, 'prune', held.tookOver);
@@ -72,6 +72,9 @@ async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<P
       message: `The resources are already in plan ${run.plan.name}.`,
       hint: 'To rename a line, change its id in the plan file and apply it.',
     };
+  const as = run.options.moveTo?.line;
+  if (as !== undefined && !idPattern.test(as))
+    return { code: 'USAGE', message: `${quoted(as)} is not a line id.`, hint: 'Start with a lowercase letter, and use only those, digits, `_` and `-`.' };
   if (await readHead(ports.table, runScope(run))) return undefined;
   return {
     code: 'USAGE',
@@ -80,18 +83,21 @@ async function invalidTransfer(ports: Pick<Ports, 'table'>, run: Run): Promise<P
   };
 }
 
+const nothingToRemove = (run: Run, line: string, ledger: readonly LedgerLine[]): Problem =>
+  keepsResources(run) && !run.options.orphans ? notRecorded(line, ledger) : noOrphans(run, line, ledger);
+
 function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.length > 0).map((one) => one.line);
   const where = lines.length === 0 ? 'Nor has any other line of this scope.' : `Lines with resources: ${listed(lines)}.`;
   return { code: 'USAGE', message: `Line ${quoted(line)} has no resources. ${where}`, hint: 'Run `lockkeeper show` to list managed resources.' };
 }
 
-function noOrphans(line: string, ledger: readonly LedgerLine[]): Problem {
+function noOrphans({ options }: Run, line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.some(isOrphan)).map((one) => one.line);
   const where = lines.length === 0 ? 'This scope has no orphans.' : `Lines with orphans: ${listed(lines)}.`;
   const message = `Line ${quoted(line)} has no orphaned resources. ${where}`;
   if (!ledger.some((one) => one.line === line && one.entries.length > 0)) return { code: 'USAGE', message, hint: 'Run `lockkeeper prune` to list orphans.' };
   // A line removed from the plan file is orphaned only once that plan is applied.
-  const hint = `Remove the line from the plan file and run \`lockkeeper apply\`, then \`lockkeeper prune ${shellQuote(line)}\`.`;
+  const hint = `Remove the line from the plan file and run \`lockkeeper apply\`, then \`lockkeeper ${options.forget ? 'forget --orphans' : 'prune'} ${shellQuote(line)}\`.`;
   return { code: 'USAGE', message, hint };
 }

@@ -12,6 +12,8 @@ steps:
   - policy: { version: 1, plans: [{ name: main, path: release.plan.yaml }], environments: { production: { approvers: [{ github: kim, aws: 'arn:aws:iam::111122223333:user/kim' }, { github: robin, aws: 'arn:aws:iam::111122223333:user/robin' }, { github: alex, aws: 'arn:aws:iam::111122223333:user/alex' }] } } }
   - push: true
     expect: { status: complete, warnings: [{ code: PLAN_LEFT_BEHIND, says: Plan data, hint: lockkeeper move --all --to main }] }
+  - command: move db --to main --plan data --as Not.An.Id
+    expect: { code: USAGE, says: is not a line id }
   - command: move --all --to main --plan data
     expect: { status: complete, requests: 0 }
   - push: true
