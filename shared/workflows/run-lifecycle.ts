@@ -17,7 +17,7 @@ import { closeEarly, failIfLedgerUnreadable } from '../lifecycle/finish/close-ea
 import { finalizePlan, finalizeRun, readForFinalize } from '../lifecycle/finish/finalize.ts';
 import { verifyKeys } from '../lifecycle/prepare/verify-keys.ts';
 import { verifyScopeReadable } from '../lifecycle/prepare/verify-ledger.ts';
-import { withDerivedUses } from '../lifecycle/transfer/derive-uses.ts';
+import { hasDerivedUses, withDerivedUses } from '../lifecycle/transfer/derive-uses.ts';
 import { followMovesForRemoval } from '../lifecycle/transfer/follow-moves.ts';
 import { isPlanning, type Phase } from '../model/phase/phase.ts';
 import type { Run } from '../model/run/run.ts';
@@ -107,8 +107,8 @@ function unlessStopped(step: Step): Step {
     if (isCancelled(run)) return endCancelled(ports, run);
     if (hasCrashed(run)) return endCrashedPrepare(ports, run);
     return failIfLedgerUnreadable(ports, run, async () => {
-      await verifyKeys(ports, run);
-      await withDerivedUses(ports, run, () => step(ports, run));
+      const [, isDerived] = await together([verifyKeys(ports, run), hasDerivedUses(ports, run)]);
+      await (isDerived ? step(ports, run) : withDerivedUses(ports, run, () => step(ports, run)));
     });
   };
 }

@@ -9,6 +9,7 @@ import type { LineReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 import { appliesPlan, isRemoval, kindOf } from '../../model/run/run-kind.ts';
 import { always } from '../../ports/condition.ts';
+import type { Item } from '../../ports/table.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isUser, readClaim, saveClaim } from '../../store/lease/claim.ts';
@@ -24,9 +25,17 @@ import type { ScopeAddress } from '../../table/keys.ts';
 import { derivedUsesKey, scopeAddress, scopeKey, scopePath } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
+/** True too for a run that writes nothing, and so needs no uses. */
+export async function hasDerivedUses({ table }: Pick<Ports, 'table'>, run: Run): Promise<boolean> {
+  if (!(appliesPlan(kindOf(run)) || isRemoval(kindOf(run)))) return true;
+  return doneIn(await table.get(derivedUsesKey)).has(run.repository.id);
+}
+
+const doneIn = (progress: Item | undefined): ReadonlySet<string> => (progress?.['done'] ?? new Set()) as ReadonlySet<string>;
+
 /** Runs `step` once the uses of every known repository are recorded. Until then each step derives some, and queues the next. */
 export async function withDerivedUses(ports: Ports, run: Run, step: () => Promise<void>): Promise<void> {
-  if (!(appliesPlan(kindOf(run)) || isRemoval(kindOf(run))) || (await deriveUses(ports, run))) return step();
+  if (await deriveUses(ports, run)) return step();
   await freeStep(ports, run);
   await queueStep(ports, run);
 }
@@ -34,7 +43,7 @@ export async function withDerivedUses(ports: Ports, run: Run, step: () => Promis
 /** Returns false if time ran out. Safe to repeat, and to run in several steps at once. */
 async function deriveUses(ports: Ports, run: Run): Promise<boolean> {
   const progress = await ports.table.get(derivedUsesKey);
-  const done = (progress?.['done'] ?? new Set()) as ReadonlySet<string>;
+  const done = doneIn(progress);
   if (done.has(run.repository.id)) return true;
   const until = ports.clock.now() + ports.timing.functionTimeout / 2;
   const repositories = [...new Set([...(await knownRepositories(ports.table)).map(({ id }) => id), run.repository.id])].sort();

@@ -1,11 +1,13 @@
 import { posix } from 'node:path';
 import { RetryLater } from '../../errors/retry-later.ts';
+import { together } from '../../errors/together.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
 import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { PlanSource, Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
 import { scopeName } from '../../plan/scope.ts';
+import type { Item } from '../../ports/table.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -36,13 +38,16 @@ export async function predecessorOf(ports: Ports, run: Run): Promise<ScopeAddres
   const { pullRequest, branch, repository } = run;
   if (pullRequest === undefined || branch === '' || branch === repository.defaultBranch || longLived.has(branch)) return undefined;
   const own = { ...runAddress(run), scope: scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch }) };
-  const address = (await readHead(ports.table, scopeKey(own))) ? own : await underFormerPlanName(ports, run, own);
+  const [head, heads] = await together([
+    readHead(ports.table, scopeKey(own)),
+    ports.table.list({ index: 'repo', partition: repository.id, prefix: `scope#${own.scope}#` }),
+  ]);
+  const address = head ? own : await underFormerPlanName(ports, run, own, heads);
   return address && (await isHeadBranch(ports, run, pullRequest)) ? address : undefined;
 }
 
 /** The branch's scope in a plan that has left the policy and last applied the run's plan file, as after a rename (P11). */
-async function underFormerPlanName(ports: Ports, run: Run, own: ScopeAddress): Promise<ScopeAddress | undefined> {
-  const heads = await ports.table.list({ index: 'repo', partition: own.repository, prefix: `scope#${own.scope}#` });
+async function underFormerPlanName(ports: Ports, run: Run, own: ScopeAddress, heads: readonly Item[]): Promise<ScopeAddress | undefined> {
   const others = heads
     .map((item) => item['address'] as ScopeAddress)
     .filter(({ environment, scope }) => environment === own.environment && scope === own.scope);

@@ -28,6 +28,8 @@ export interface DomainBench {
     lines: readonly object[],
     as: { readonly intent: 'plan' | 'apply' | 'destroy'; readonly name: string; readonly environment?: string },
   ): Promise<RunCounts>;
+  /** Does what only an installation's first run does, such as recording its keys. */
+  warmUp(): Promise<unknown>;
   /** Approves and resumes a waiting run. */
   approve(run: Run): Promise<RunCounts>;
 }
@@ -88,6 +90,9 @@ export function openDomain({ lines: atOnce = templateSlots.lines, latency = 0, s
 
   return {
     workbench,
+    warmUp() {
+      return this.run([], { intent: 'apply', name: 'warm-up' });
+    },
     run(lines, { intent, name, environment = 'preview' }) {
       clock.advance(1000);
       const commit = `${name} at ${clock.now()}`;

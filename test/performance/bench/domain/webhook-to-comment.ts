@@ -29,6 +29,9 @@ async function measure(providerLatency: number, depth: number): Promise<{ value:
   const provider = itemProvider({ now }, () => waits.wait(providerLatency));
   const harness: Harness = createHarness('embedded', { registry: itemRegistry, provider: provider.http });
   const { memory, bucket, queues, code } = harness;
+  // An installation's first run also records its keys and derives uses.
+  await harness.release(2, 'warm-up', []);
+  const earlier = code.comments.size;
   const delay = (ms: number) => [() => true, () => waits.wait(ms), Number.POSITIVE_INFINITY] as const;
   memory.faults.before(...delay(latency.table));
   bucket.faults.before(...delay(latency.bucket));
@@ -41,11 +44,11 @@ async function measure(providerLatency: number, depth: number): Promise<{ value:
   let commentedAt = Number.POSITIVE_INFINITY;
   // `playOut` calls this before each advance of the clock.
   const moves = (): boolean => {
-    if (code.comments.size > 0) commentedAt = Math.min(commentedAt, now());
+    if (code.comments.size > earlier) commentedAt = Math.min(commentedAt, now());
     return false;
   };
   await Promise.all([handlersOf(harness).webhook(openedWebhook()), playOut({ ...harness, deliver }, waits, templateSlots, { moves })]);
-  const sound = provider.calls() === 2 * lines.length && memory.items().some((item) => item['outcome'] === 'complete');
+  const sound = provider.calls() === 2 * lines.length && memory.items().some((item) => item['outcome'] === 'complete' && item['pullRequest'] === 1);
   return { value: commentedAt - startedAt, unit: ' ms', sound };
 }
 

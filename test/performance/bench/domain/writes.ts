@@ -7,6 +7,7 @@ const [few, many] = [10, 60];
 /** Exact DynamoDB writes per line, and the extra writes for resources, dependencies and approval. */
 export async function writesPerLine(): Promise<Row[]> {
   const bench = openDomain();
+  await bench.warmUp();
   const plan = await perLine(bench, 'plan', 'one');
   const create = await perLine(bench, 'apply', 'one');
   const unchanged = await perLine(bench, 'apply', 'one');
