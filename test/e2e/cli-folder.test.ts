@@ -70,7 +70,7 @@ describe('two commands in one folder', () => {
     const second = await attached.ended;
     expect(second.exit).toBe(0);
     expect(JSON.parse(second.stdout)).toMatchObject({ ok: true, receipt: { scope: 'pr-2', status: 'complete' } });
-    expect(second.stderr).toMatch(/Using the workers of `lockkeeper apply` \(process \d+\), with the credentials of that process/);
+    expect(second.stderr).toMatch(/Using the workers of lockkeeper apply \(process \d+\), with the credentials of that process/);
     expect(await first.ended).toMatchObject({ exit: 0, signal: null });
     expect(branches()).toEqual(['main', 'lockkeeper/preview/pr-1', 'lockkeeper/preview/pr-2']);
   });

@@ -41,7 +41,8 @@ export async function connect(options: WorkerOptions & { readonly command: strin
       workers = await startWorkers(store, options, context, { onError: fail, skipsBacklog });
       return lock.share(handshake);
     }
-    note(`Using the workers of \`${lock.holder.command}\` (process ${lock.holder.pid}), with the credentials of that process.`);
+    // In backticks, the other process's command would get this one's flags.
+    note(`Using the workers of ${lock.holder.command} (process ${lock.holder.pid}), with the credentials of that process.`);
     void lock.closed.then(() => {
       if (!closing) takeover = takeOver().catch(fail);
     });

@@ -24,7 +24,7 @@ export async function lockFolder(folder: string, command: string, { reporter, si
     }
     if (lock.environment['LOCKKEEPER_STORAGE'] === handshake.LOCKKEEPER_STORAGE) return lock;
     lock.detach();
-    const holder = `\`${lock.holder.command}\` (process ${lock.holder.pid}) of another Lockkeeper version`;
+    const holder = `${lock.holder.command} (process ${lock.holder.pid}) of another Lockkeeper version`;
     if (Date.now() > end)
       throw new LockkeeperError({ code: 'STATE_FOLDER', message: `${folder} is in use by ${holder}.`, hint: 'Try again when it has finished.' });
     reporter.progress.show(`Waiting for ${holder}`);
