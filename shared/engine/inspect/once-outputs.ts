@@ -145,6 +145,8 @@ export async function onceOutputUnavailable(job: InspectContext, inputs: readonl
     ...new Set(some.flatMap(({ parts }) => parts.flatMap((part) => (typeof part === 'string' || part.available ? [] : splitReference(part.ref).line)))),
   ];
   const { hint, producers } = await recreateAdvice(job, producersOf(inputs));
-  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(explained), 'and')} was created: ${why.replace(/\.$/, '')}.`;
+  // An op sees the missing value as `keep`, which the user did not write. Its advice to set a value does not apply either.
+  const reason = why.replace(/^.* is `keep`, but (.*?)\. .*$/, '$1').replace(/\.$/, '');
+  const message = `Line ${line} needs ${ref}, which was only available when ${listed(producersOf(explained), 'and')} was created: ${reason}.`;
   return { code: 'OUTPUT_UNAVAILABLE', message, hint, details: { line, reference: ref, producers } };
 }

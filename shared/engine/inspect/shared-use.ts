@@ -41,7 +41,7 @@ export async function withUsers(job: InspectContext, resource: EvaluatedResource
   return refused(resource, { code: verdict.do === 'replace' ? 'RESOURCE_IN_USE' : 'OWNED_BY_OTHER_SCOPE', message, hint: ownResourceHint });
 }
 
-const ownResourceHint = 'Give the line a resource of its own, for example with `${ctx.scope}` in its name.';
+const ownResourceHint = 'Give the line a resource of its own, with a name that no other plan or scope uses. `${ctx.scope}` differs between scopes.';
 
 const refused = (resource: EvaluatedResource, problem: Problem): EvaluatedResource => ({ ...resource, verdict: { do: 'refuse', problem } });
 
