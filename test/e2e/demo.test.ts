@@ -42,12 +42,12 @@ afterAll(() => demo?.process.kill('SIGKILL'));
 const of = (prefix: string): TableItem[] => items.filter((item) => item.sk.startsWith(prefix));
 const runs = (): TableItem[] => of('META').filter((item) => item['item'] === 'run');
 const playground = (): number => demo.document.kept.pullRequest;
-/** Whether Terraform or OpenTofu was available for the last chapter. */
+/** Whether Terraform or OpenTofu was available for the stack chapter. */
 const hasStack = (): boolean => demo.document.untold.length === 0;
 const isWrite = ({ provider, method }: LoggedRequest): boolean => provider !== 'github' && method !== 'GET';
 
 describe('the demo summary', () => {
-  it('lists thirteen passing chapters (R1.113)', () => {
+  it('lists fourteen passing chapters (R1.113)', () => {
     const { ok, chapters, untold } = demo.document;
     expect({ ok, chapters: [...chapters.map(({ name, ok }) => [name, ok]), ...untold.map(({ name }) => [name, true])] }).toEqual({
       ok: true,
@@ -141,6 +141,7 @@ const webhooksOf = (chapters: readonly ChapterResult[]): number => {
     moved: 2,
     drift: 2,
     stack: 3,
+    sharing: 3,
   };
   return chapters.reduce((sum, { name }) => sum + (delivered[name] ?? 0), 0);
 };
@@ -148,7 +149,7 @@ const webhooksOf = (chapters: readonly ChapterResult[]): number => {
 describe('after the demo', () => {
   it('all leases are released', () => {
     const leases = of('LEASE').filter((item) => item.pk.startsWith('SCOPE#'));
-    expect(leases).toHaveLength(5);
+    expect(leases).toHaveLength(6);
     expect(leases.filter((item) => item['released'] !== true || item['sealedAt'] !== item['fence'])).toEqual([]);
   });
 
@@ -159,7 +160,7 @@ describe('after the demo', () => {
 
   it('every scope has an unbroken receipt chain', () => {
     const keys = [...new Set(versions.map(({ key }) => key).filter((key) => key.endsWith('/latest.json')))];
-    expect(keys).toHaveLength(5);
+    expect(keys).toHaveLength(6);
     for (const key of keys) {
       const bodies = versions.filter((version) => version.key === key).map(({ body }) => body);
       const digests = bodies.map((body) => createHash('sha256').update(body).digest('hex'));
@@ -182,6 +183,7 @@ describe('after the demo', () => {
         ...['CHECKOUT_MODE', 'DATABASE_URL', 'STRIPE_KEY'].map((name) => [`pr-${playground()}`, `env:preview:playground:${name}`, 'lockkeeper']),
         [`pr-${playground()}`, 'redirect:https://storefront.acme.example/sso-callback', 'adopted'],
         ...['CHECKOUT_MODE', 'STRIPE_KEY'].map((name) => ['main', `env:production:*:${name}`, 'lockkeeper']),
+        ['main', 'branch:reports', 'lockkeeper'],
         ...approvedRedirects.map((url) => ['main', `redirect:${url}`, 'lockkeeper']),
         ...(hasStack() ? ['env:production:*:ORDERS_QUEUE', 'infra'] : []).map((key) => ['main', key, 'lockkeeper']),
       ].sort(),
@@ -191,7 +193,7 @@ describe('after the demo', () => {
 
   it('the providers hold only seeded, production and playground resources', () => {
     const [vercel] = cloud.vercel.projects;
-    expect(cloud.neon.projects[0]?.branches.map((branch) => branch.name)).toEqual(['main', `lockkeeper/preview/pr-${playground()}`]);
+    expect(cloud.neon.projects[0]?.branches.map((branch) => branch.name)).toEqual(['main', 'reports', `lockkeeper/preview/pr-${playground()}`]);
     expect(vercel?.variables.map((variable) => [variable.key, variable.gitBranch]).sort()).toEqual([
       ['CHECKOUT_MODE', undefined],
       ['CHECKOUT_MODE', 'playground'],
@@ -208,7 +210,7 @@ describe('after the demo', () => {
     const [repository] = cloud.github.repositories;
     const [dashboard, ...others] = repository?.issues ?? [];
     expect(others).toEqual([]);
-    expect(repository?.comments.map((comment) => comment.issue).sort()).toEqual([1, 2, 3, 3, dashboard?.number, playground()].sort());
+    expect(repository?.comments.map((comment) => comment.issue).sort()).toEqual([1, 2, 3, 3, dashboard?.number, 5, playground()].sort());
     const commits = new Set(runs().map((run) => String(run['commit'])));
     const own = latestChecks(repository?.checks).filter((check) => !check.name.endsWith(' after merge'));
     const isTicked = ({ name }: { name: string }) => /(?:repair|apply)$/.test(name);

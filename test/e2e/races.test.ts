@@ -203,7 +203,10 @@ describe('two pull requests at the same instant', () => {
     await harness.stack.idle({ ignoreDelayed: true });
     expect(harness.sim.state().clerk.redirects.filter((one) => one.url === `https://${name}.acme.example/cb`)).toHaveLength(1);
     const both = await Promise.all(pulls.map((pull) => standing(harness, pull)));
-    expect(both.flatMap((one) => one.entries)).toMatchObject([{ createdBy: 'lockkeeper' }]);
+    // The later one is refused, or finds the resource finished and uses it.
+    const entries = both.flatMap((one) => one.entries);
+    expect(entries.filter(({ use }) => !use)).toMatchObject([{ createdBy: 'lockkeeper' }]);
+    expect(entries).toHaveLength(both.filter((one) => one.runs[0]?.outcome === 'complete').length);
     for (const { runs, comments } of both.filter((one) => one.runs[0]?.outcome === 'failed')) {
       const owner = pulls.find((pull) => runs[0]?.scope !== `pr-${pull.number}`);
       expect(comments[0]?.body).toContain('**OWNED_BY_OTHER_SCOPE**');
