@@ -15,7 +15,7 @@ export interface DemoMutant {
 export const demoMutants: readonly DemoMutant[] = [
   {
     name: 'resources are not claimed',
-    edits: [insertBefore('claim.take', 'return { ours: true, writeId: $0.ids.fresh() };')],
+    edits: [insertBefore('claim.take', 'return { ours: true, writeId: $0.ids.fresh() };'), skip('use.read-again')],
     breaks: 'P4, I5',
     chapter: 'neighbour',
     code: 'OWNED_BY_OTHER_SCOPE',

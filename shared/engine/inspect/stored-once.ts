@@ -70,13 +70,12 @@ function outputsOf(job: Producer, { standing: { entry }, live, identity }: Evalu
 }
 
 /**
- * Whether this run created the resource but lost the response, and with it a one-time output that another line may need. Nobody has that
+ * Whether this run created the resource but lost the response, and with it a one-time output that another line needs. Nobody has that
  * value, so the resource is created again. A create that the line is polling was not lost.
  */
 export function hasLostOnceOutputs(job: Producer, resource: EvaluatedResource): boolean {
   const { verdict, standing } = resource;
   const isOurCreate = verdict.do === 'own' || (verdict.do === 'update' && !verdict.adopts && !verdict.pointer);
   if (!isOurCreate || standing.entry?.createdBy !== 'intent' || standing.entry.run !== job.run.id) return false;
-  if (job.line.spec.dependants.length === 0 || (job.line as Partial<RunLine>).pollingSince !== undefined) return false;
-  return onceNames(job).length > 0;
+  return job.line.spec.givesOnce === true && (job.line as Partial<RunLine>).pollingSince === undefined;
 }

@@ -8,12 +8,14 @@ import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { writtenEnvironments } from '../../model/ledger/entry.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
+import { declaredOutputs } from '../../model/op/declared-outputs.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { RunKind } from '../../model/run/run-kind.ts';
 import { isScan } from '../../model/run/run-kind.ts';
 import type { LineSpec } from '../../model/run/run-line.ts';
 import { environmentsOf, runScope } from '../../model/run/run-scope.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
+import { referencesIn } from '../../plan/references.ts';
 import { mainScope } from '../../plan/scope.ts';
 import { deferralReason } from '../../policy/after-merge.ts';
 import { alwaysProtected, environmentPolicy, environmentsIn, hasDashboard, isProtected } from '../../policy/policy.ts';
@@ -61,6 +63,8 @@ export async function prepareLines(
   const secrets = await secretsFor(ports, run, inspected, loaded.policy, entries);
   const accounts = await resolveAccounts(ports, run, inspected, secrets);
   const links = stackLinks(ports, loaded.lines);
+  const references = loaded.lines.flatMap(({ needs, params }) => (needs.length > 0 ? referencesIn(params) : []));
+  const referenced = Map.groupBy(references, ({ line }) => line);
   const places = new Set<string>();
   const named = await keepDefaultNames(ports, run, loaded.lines, tenure && ledger);
   const lines = named.map((line, order): PhaseLine => {
@@ -70,6 +74,7 @@ export async function prepareLines(
     const spec = {
       ...specOf(ports, run, line, order, accounts.get(line.id)),
       ...links.get(line.id),
+      ...(referenced.get(line.id)?.some(({ output }) => declaredOutputs(opOf(ports, line), line.params)[output]?.once) && { givesOnce: true as const }),
       ...(why === undefined ? {} : { deferred: why }),
       ...(ignores.length > 0 ? { ignores } : {}),
       ...(shows.length > 0 ? { shows } : {}),

@@ -97,7 +97,7 @@ test('waits for a running release before it migrates', async () => {
     reporter: { note: quiet, progress: { show: shown.resolve, clear: quiet } },
     signal: new AbortController().signal,
   });
-  expect(await shown.promise).toContain('Waiting for `lockkeeper apply`');
+  expect(await shown.promise).toContain('Waiting for lockkeeper apply');
   expect(existsSync(databaseFile(folder))).toBe(false);
   await release.alone();
   await release.release();
