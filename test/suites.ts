@@ -24,6 +24,11 @@ export const fullPatterns: readonly string[] = [
   // Real processes and emulators. `npm test` covers the same features in memory, and one release end to end.
   'test/e2e/!(cli).test.ts',
   'test/contract/{iam/iam,iam/people,published/published}.test.ts',
+  // Real git repositories and local workers.
+  'functions/cli/checkout/{absorb-branch,named-commit,pushed}.test.ts',
+  'functions/cli/{backends/check-target,backends/local/backend,drift/tool/read-stack}.test.ts',
+  'functions/tool-job/checkout/same-as-git.test.ts',
+  'shared/platform/git/code-host.test.ts',
   // The emulators' own tests.
   'infra/local/**/*.test.ts',
   // Checks of the project's own tooling.
