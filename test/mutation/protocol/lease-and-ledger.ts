@@ -30,7 +30,13 @@ export const leaseAndLedger: readonly ProtocolMutant[] = [
     breaks: 'I9',
     caughtBy: { case: 'takeover-during-intent' },
   },
-  { name: 'ownership transfer ignores the deadline', edits: ignoreTransferDeadline, breaks: 'I5', caughtBy: { case: 'late-transfer' } },
+  // Also skips the mark on the claim, which would make the late transfer's write fail.
+  {
+    name: 'ownership transfer ignores the deadline',
+    edits: [...ignoreTransferDeadline, skip('use.mark-before-delete')],
+    breaks: 'I5',
+    caughtBy: { case: 'late-transfer' },
+  },
   {
     name: 'a claim takeover reads the ledger before the lease',
     edits: [

@@ -17,8 +17,8 @@ beforeAll(async () => {
   violations = JSON.parse(stdout) as typeof violations;
 }, 600_000);
 
-test('all 52 core safeguards have a mutant', () => {
-  expect(coreMutants).toHaveLength(52);
+test('all 58 core safeguards have a mutant', () => {
+  expect(coreMutants).toHaveLength(58);
 });
 
 test.each([...new Map(simulated.map(({ caughtBy }) => [JSON.stringify(caughtBy), caughtBy]))])('%s passes without a mutant', async (_label, target) => {

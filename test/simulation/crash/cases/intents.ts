@@ -78,8 +78,9 @@ export const intentCases: readonly Case[] = [
       await simulator.runUntilIdle();
       await close(simulator);
       await simulator.runUntilIdle();
-      if (thingsAt(harness).length > 0) throw new Error(`I8: the pull request that made it is closed, and ${thingsAt(harness).join()} is there`);
       await closeOther(simulator);
+      await simulator.runUntilIdle();
+      if (thingsAt(harness).length > 0) throw new Error(`I8: the pull requests that made and used it are closed, and ${thingsAt(harness).join()} is there`);
     },
   },
   {
