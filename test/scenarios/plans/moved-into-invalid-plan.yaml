@@ -1,6 +1,22 @@
 name: A line that moves into an invalid plan is not pruned
 rules: [I13]
-policy: { version: 1, plans: [{ name: main, path: release.plan.yaml }, { name: data, path: data.plan.yaml }], environments: { production: { approvers: [{ github: kim, aws: 'arn:aws:iam::111122223333:user/kim' }, { github: robin, aws: 'arn:aws:iam::111122223333:user/robin' }, { github: alex, aws: 'arn:aws:iam::111122223333:user/alex' }] } } }
+policy:
+  {
+    version: 1,
+    plans: [{ name: main, path: release.plan.yaml }, { name: data, path: data.plan.yaml }],
+    environments:
+      {
+        production:
+          {
+            approvers:
+              [
+                { github: kim, aws: "arn:aws:iam::111122223333:user/kim" },
+                { github: robin, aws: "arn:aws:iam::111122223333:user/robin" },
+                { github: alex, aws: "arn:aws:iam::111122223333:user/alex" },
+              ],
+          },
+      },
+  }
 plan: [{ id: db, adapter: neon, op: branch }]
 steps:
   - open: feat

@@ -3,7 +3,14 @@ rules: [I13, I5]
 policy:
   version: 1
   events: { push: [staging] }
-  environments: { staging: { protected: true, approvers: [{ github: kim, aws: 'arn:aws:iam::111122223333:user/kim' }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }] } }
+  environments:
+    {
+      staging:
+        {
+          protected: true,
+          approvers: [{ github: kim, aws: "arn:aws:iam::111122223333:user/kim" }, { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }],
+        },
+    }
 plan: &one
   version: 1
   environments: [preview, staging]
@@ -29,6 +36,6 @@ steps:
     plan: *one
     expect: { status: complete, managed: 0 }
   - command: recreate vars
-    expect: { status: failed, writes: 0, says: '!yourself' }
+    expect: { status: failed, writes: 0, says: "!yourself" }
   - close: true
     expect: { status: complete, writes: 0, vercel: { MODE@preview: one } }

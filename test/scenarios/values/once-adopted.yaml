@@ -25,4 +25,9 @@ world:
   - rest.add: { path: /api.hooks.example/v1/keys, body: { name: pr-1 } }
 steps:
   - open: feat
-    expect: { status: failed, lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: ["secret store", "was created: the variable does not exist for preview"] } }, writes: 0 }
+    expect:
+      {
+        status: failed,
+        lines: { env: { status: blocked, code: OUTPUT_UNAVAILABLE, says: ["secret store", "was created: the variable does not exist for preview"] } },
+        writes: 0,
+      }
