@@ -12,6 +12,8 @@ export const fullPatterns: readonly string[] = [
   // Fault sweeps.
   'test/simulation/crash/{crash,fair-queue,liveness,pairs,seeds}.test.ts',
   'test/scenarios/canaries.test.ts',
+  // Every second scenario. `npm test` plays the others.
+  'test/scenarios/second-half.test.ts',
   // Models and generated inputs.
   'test/simulation/model/**/{model,variants,tool-jobs}.test.ts',
   'test/simulation/{property,interleaving}/**/*.test.ts',
