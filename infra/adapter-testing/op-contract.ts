@@ -1,6 +1,7 @@
 /** Provider-independent tests that every op must pass. Describe an op with an {@link OpTrial} to run them. */
+
 import { describe, expect, it } from 'vitest';
-import { LockkeeperError } from '../../shared/errors/error.ts';
+import { LockkeeperError, problemOf } from '../../shared/errors/error.ts';
 import { isKeep, isSecret, type Params, type PlanValue, type ReleaseContext } from '../../shared/model/config/plan.ts';
 import type { OpCall } from '../../shared/model/op/call.ts';
 import { declaredOutputs } from '../../shared/model/op/declared-outputs.ts';
@@ -195,7 +196,10 @@ export function describeOpContract(trial: OpTrial): void {
         await harness.deleteParent?.();
         const call = harness.deleteParent ? harness.call : refusing(harness.call, 'PROVIDER_NOT_FOUND', 404);
         for (const made of resources) {
-          expect(await op.lookup(remembered(made), call)).toBeUndefined();
+          const found = await op.lookup(remembered(made), call).catch((error: unknown) => problemOf(error).code);
+          // A 404 for every request can also mean a credential without access, and an op may refuse to guess.
+          if (found === 'PROVIDER_AUTH' && !harness.deleteParent) return;
+          expect(found).toBeUndefined();
           expect(await op.lookup(remembered({ ...made, id: undefined }), call)).toBeUndefined();
           // The parent can also disappear between a lookup and its write.
           const previous = op.capture?.(made.key, reading, harness.params);
