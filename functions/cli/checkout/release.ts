@@ -119,7 +119,7 @@ export interface LocatedScope extends ResolvedScope {
   /** The scope's table key. `path` is its prefix in the bucket. */
   readonly key: string;
   readonly path: string;
-  /** The selected plan file, if other files may share its ledger. */
+  /** Set if older versions may have kept several plan files in this ledger: only this file's resources are shown. */
   readonly onlyFile?: string;
 }
 

@@ -77,7 +77,7 @@ async function claimUnowned(job: ApplyContext, { identity }: EvaluatedResource):
 
 /** Tells whether a line of the scope is absent from this run. */
 export const idleLines =
-  ({ ports, run }: ApplyContext) =>
+  ({ ports, run }: Pick<ApplyContext, 'ports' | 'run'>) =>
   async (line: string): Promise<boolean> =>
     (await readRunLine(ports.table, run.id, line)) === undefined;
 

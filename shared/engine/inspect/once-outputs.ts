@@ -18,8 +18,6 @@ import { recreateAdvice } from './recreate-advice.ts';
  * older versions: a resource that still has it is left unchanged, and one that would need it is refused.
  */
 
-export { fingerprintOnceOutputs } from './stored-once.ts';
-
 export function withoutOnceOutputs({ op, line }: Pick<InspectContext, 'op' | 'line'>, outputs: Outputs): Outputs {
   const declared = declaredOutputs(op, line.spec.params);
   return Object.fromEntries(Object.entries(outputs).filter(([name]) => !declared[name]?.once));

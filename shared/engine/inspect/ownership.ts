@@ -87,5 +87,3 @@ async function ownershipDuringTransfer(
   const due = from !== undefined && entryOf(from, entry) !== undefined;
   return { entry, owner: { by: 'us' }, ...(due ? { inherited: { from, claim } } : {}) };
 }
-
-export { entryOf };

@@ -1,10 +1,11 @@
 import type { Entry } from '../../model/ledger/entry.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { LiveResource, ResourceChange } from '../../model/op/resource.ts';
 import type { WorkerPorts } from '../../runtime/ports.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { entryOf, type OwnershipState } from './ownership.ts';
+import type { OwnershipState } from './ownership.ts';
 
 type Keyed = Pick<WorkerPorts, 'keys'>;
 

@@ -51,7 +51,7 @@ function keysWith(op: Op, params: Params, context: ReleaseContext, standIn: stri
   return op.diff(resolved, { resources: [], outputs: {}, live: op.nothingLive }, context).map(({ key }) => key);
 }
 
-/** An op refuses `keep` for a resource that does not exist. */
+/** Treats `{ keep: true }` as an unknown value. The keys are computed as if nothing existed, and then there is no value to keep. */
 function keepAsPending(value: PlanValue): PlanValue {
   if (isKeep(value)) return { from: 'kept.value' };
   if (Array.isArray(value)) return value.map(keepAsPending);

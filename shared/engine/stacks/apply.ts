@@ -7,6 +7,7 @@ import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
@@ -19,14 +20,14 @@ import { takeClaim } from '../../store/lease/claim.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { maxLineBytes, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
-import { readRunLine } from '../../store/runs/run-store.ts';
 import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
 import { checkInputsReady, ensureLedgerLine, skipInStaleRound } from '../apply/apply-job.ts';
 import { inheritIdentity } from '../apply/inherit.ts';
+import { idleLines } from '../apply/record-uses.ts';
 import { nothingToAdopt } from '../inspect/adoption.ts';
 import { isUnselectedLine, unselectedResult } from '../inspect/dashboard-selection.ts';
 import { nothingToAccept } from '../inspect/drift-acceptance.ts';
-import { entryOf, readOwnership } from '../inspect/ownership.ts';
+import { readOwnership } from '../inspect/ownership.ts';
 import { readDependencies, resolveLine } from '../values/inputs.ts';
 import { emptyResult, leaseLost, planStale } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
@@ -111,9 +112,8 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
 
   const known = await readOwnership(ports, { scope, run: run.id, line: line.spec.id, ledger: job.ledger, predecessor: run.predecessor }, identity);
   const owned = known.inherited ? { ...job, ledger: await inheritIdentity(job, identity, known.inherited) } : job;
-  const isIdle = async (other: string) => (await readRunLine(ports.table, run.id, other)) === undefined;
   guard.beforeWrite(ports.timing.storeTimeout);
-  const claim = await takeClaim(ports, identity, scope, line.spec.id, isIdle);
+  const claim = await takeClaim(ports, identity, scope, line.spec.id, idleLines(job));
   if (!claim.ours) {
     const problem = stackOwnedByOther(op, hand.stack, identity, claim.owner, { scope, line: line.spec.id });
     return { result: { ...emptyResult, status: 'blocked', problem } };

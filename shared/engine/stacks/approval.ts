@@ -1,10 +1,10 @@
+import { entryOf } from '../../model/ledger/entry.ts';
 import { isDashboardRun } from '../../model/run/run.ts';
 /** Derives a stack's tool command from what was approved for its line. */
 
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
-import { entryOf } from '../inspect/ownership.ts';
 import { approvedChanges, savedPlanOf, stackHeadEffect } from './effects.ts';
 import { driftOptions, type ResolvedStack, type StackCommand } from './job.ts';
 import type { StackApplyContext } from './record.ts';

@@ -2,12 +2,12 @@
 
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { RunLine } from '../../model/run/run-line.ts';
 import { dropClaim, readClaim } from '../../store/lease/claim.ts';
 import { saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { ApplyContext } from '../inspect/context.ts';
-import { entryOf } from '../inspect/ownership.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { untouchedEntry } from './entry.ts';
 import type { ResolvedStack } from './job.ts';

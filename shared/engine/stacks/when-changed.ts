@@ -1,9 +1,11 @@
 /** `when_changed`: a successful apply records a baseline, and later runs skip the tool while their inputs match it. */
+
 import { together } from '../../errors/together.ts';
 import { defaultVersions } from '../../iac/values/version.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { StackOutput, Tool } from '../../model/iac/tool-work.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
 import { identityHash } from '../../model/ledger/identity.ts';
 import type { StackBaseline } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
@@ -17,7 +19,6 @@ import { readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/context.ts';
 import { reconciles } from '../inspect/inspect.ts';
-import { entryOf } from '../inspect/ownership.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
 import { type ResolvedStack, type StackContext, secretVariables } from './job.ts';
 import { missingOutputs, type StoredStackOutputs, storeStackOutputs, wantedOutputs } from './outputs.ts';

@@ -1,6 +1,7 @@
 import type { EventRun } from '../../policy/policy.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { listHeads } from '../../store/ledger/head.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 
 /**
@@ -13,7 +14,7 @@ export async function listScopeAddresses(
   scope: string,
   named: readonly EventRun[],
 ): Promise<ScopeAddress[]> {
-  const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: `scope#${scope}#` });
+  const listed = await listHeads(ports.table, repository.id, scope);
   const byPolicy = named.map(({ plan, environment }): ScopeAddress => ({ repository: repository.id, plan, environment, scope }));
   const all = [...byPolicy, ...listed.map((item) => item['address'] as ScopeAddress)];
   return [...new Map(all.map((address) => [scopeKey(address), address])).values()];

@@ -4,6 +4,7 @@ import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import type { Repository } from '../../ports/code-host.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
+import { listHeads } from '../../store/ledger/head.ts';
 import { everyRepository } from '../../store/repositories/known-repository.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { occupiedScopes } from '../../store/repositories/repository-scopes.ts';
@@ -61,7 +62,7 @@ async function scopesAfter(
   repository: Repository,
   after: Cursor | undefined,
 ): Promise<{ order: string; address: ScopeAddress }[]> {
-  const listed = await ports.table.list({ index: 'repo', partition: repository.id, prefix: 'scope#' });
+  const listed = await listHeads(ports.table, repository.id);
   const heads = listed.map((item) => ({ order: String(item['order']), address: item['address'] as ScopeAddress }));
   return heads.filter(({ order }) => after === undefined || order > after.order).sort((a, b) => (a.order < b.order ? -1 : 1));
 }

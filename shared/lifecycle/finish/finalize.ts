@@ -6,7 +6,7 @@ import { together } from '../../errors/together.ts';
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
-import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
+import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { RunReport } from '../../model/run/report.ts';
@@ -190,7 +190,7 @@ async function recordReceiptAndEnd(
       ? head.history
       : withCommit(head.history, run.commit, report.finishedAt);
   const path = scopePath(runAddress(run));
-  const snapshot = ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
+  const snapshot = ledgerForReceipt(ledger);
   const {
     triggeredBy,
     options: { localUser },

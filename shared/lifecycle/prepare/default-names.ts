@@ -18,7 +18,8 @@ export function withBranchName(ports: Pick<Ports, 'registry'>, run: PlanLocation
   return { ...line, params: opOf(ports, line).defaults(given, { ...contextOf(run), scope: branchScopeOf(run), pullRequest: undefined }) };
 }
 
-const branchScopeOf = ({ branch, repository }: PlanLocation): string => scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch });
+export const branchScopeOf = ({ branch, repository }: PlanLocation): string =>
+  scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch });
 
 /**
  * Gives a line its branch's default name if the scope, or the branch's scope before the transfer, has that resource and none with the new name.

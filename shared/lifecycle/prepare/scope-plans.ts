@@ -6,7 +6,6 @@ import type { Code } from '../../errors/codes.ts';
 import { problemOf } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
-import type { Policy } from '../../model/config/policy.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { PlanSource, Run } from '../../model/run/run.ts';
 import { runAddress } from '../../model/run/run-scope.ts';
@@ -33,7 +32,7 @@ export interface ScopePlans {
 }
 
 /** @param own the run's lines, if it has loaded them. */
-export function scopePlans(ports: Ports, run: Run, policy: Pick<Policy, 'plans'>, commit: string, own?: readonly ActiveLine[]): ScopePlans {
+export function scopePlans(ports: Ports, run: Run, policy: { readonly plans: readonly PlanSource[] }, commit: string, own?: readonly ActiveLine[]): ScopePlans {
   const listed: readonly PlanSource[] = run.options.plans ?? policy.plans;
   const [files, accounts] = [new Map<string, Promise<Declared>>(), new Map<string, Promise<string | undefined>>()];
   async function read(name: string): Promise<Declared> {
@@ -82,13 +81,14 @@ export async function currentCommit({ codeHost }: Pick<Ports, 'codeHost'>, run: 
   return pull?.open ? pull.head.sha : undefined;
 }
 
-/** The policy's plans, or only the run's own while the policy is invalid. */
-export async function plansInPolicy(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<Pick<Policy, 'plans'>> {
+/** The plans that a local run brought with it, or else the policy's. Only the run's own while the policy is invalid. */
+export async function listedPlans(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<readonly PlanSource[]> {
+  if (run.options.plans) return run.options.plans;
   try {
-    return await loadPolicy(ports, run.repository);
+    return (await loadPolicy(ports, run.repository)).plans;
   } catch (error) {
     if (problemOf(error).code !== 'POLICY_INVALID') throw error;
-    return { plans: [{ name: run.plan.name, path: run.plan.path, events: { pullRequest: [], push: [] } }] };
+    return [{ name: run.plan.name, path: run.plan.path }];
   }
 }
 

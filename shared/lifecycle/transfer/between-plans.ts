@@ -5,7 +5,7 @@ import { RetryLater } from '../../errors/retry-later.ts';
 import { together } from '../../errors/together.ts';
 import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
-import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
+import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Run, RunOptions } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
@@ -75,7 +75,7 @@ async function recordInOtherPlan(ports: Ports, run: Run, address: ScopeAddress, 
   const problem: Problem = { code: 'SUPERSEDED', message: `Resources moved between this plan and plan ${run.plan.name}.` };
   const finishedAt = new Date(ports.clock.now()).toISOString();
   const report = buildReport({ ...run, plan, warnings: [] }, { status: 'superseded', lines: [], managed: countManaged(ledger), finishedAt, problem });
-  const snapshot = ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
+  const snapshot = ledgerForReceipt(ledger);
   const receipt = {
     ...ports.redactor.maskJson(report),
     fence: tenure.fence,

@@ -13,7 +13,7 @@ import type { Item } from '../../ports/table.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { isUser, readClaim, saveClaim } from '../../store/lease/claim.ts';
-import { readHead } from '../../store/ledger/head.ts';
+import { listHeads, readHead } from '../../store/ledger/head.ts';
 import { createLedgerLine, readLedger, readLedgerLine, saveLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { receiptsOf } from '../../store/receipts/chain.ts';
 import type { LatestReceipt } from '../../store/receipts/receipt.ts';
@@ -69,7 +69,7 @@ const batch = 16;
 
 /** The keys of a repository's scopes that have a receipt and were not destroyed. */
 async function liveScopes({ table }: Pick<Ports, 'table'>, repository: string): Promise<string[]> {
-  const heads = await table.list({ index: 'repo', partition: repository, prefix: 'scope#' });
+  const heads = await listHeads(table, repository);
   return heads.filter(({ tombstone, receipt }) => receipt && !tombstone).map(({ address }) => scopeKey(address as ScopeAddress));
 }
 

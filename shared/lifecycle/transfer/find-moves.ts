@@ -15,6 +15,7 @@ import { shellQuote } from '../../model/run/suggested-commands.ts';
 import { planWithPath } from '../../plan/plan-path.ts';
 import { count } from '../../render/text/labels.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { listHeads } from '../../store/ledger/head.ts';
 import { readLedger } from '../../store/ledger/ledger-line.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import type { ScopeAddress } from '../../table/keys.ts';
@@ -42,7 +43,7 @@ export interface MoveSearch {
 export async function beginMoveSearch(ports: Ports, run: Run, plans: ScopePlans): Promise<MoveSearch | undefined> {
   const own = run.options.plans ? plans.listed.find(({ name }) => name === run.plan.name) : planAt(plans, run.plan.path);
   if (own?.name !== run.plan.name) return undefined;
-  const heads = await ports.table.list({ index: 'repo', partition: run.repository.id, prefix: `scope#${run.scope}#` });
+  const heads = await listHeads(ports.table, run.repository.id, run.scope);
   const addresses = heads.map((item) => item['address'] as ScopeAddress);
   const others = addresses
     .filter(({ environment, scope, plan }) => environment === run.environment && scope === run.scope && plan !== run.plan.name)

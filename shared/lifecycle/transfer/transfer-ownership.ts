@@ -2,18 +2,17 @@ import { posix } from 'node:path';
 import { RetryLater } from '../../errors/retry-later.ts';
 import { together } from '../../errors/together.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
-import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
+import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
-import type { PlanSource, Run } from '../../model/run/run.ts';
+import type { Run } from '../../model/run/run.ts';
 import { runAddress, runScope } from '../../model/run/run-scope.ts';
-import { scopeName } from '../../plan/scope.ts';
 import type { Item } from '../../ports/table.ts';
 import { buildReport } from '../../reporting/report/build-report.ts';
 import { deadline } from '../../runtime/deadline.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { grantLease } from '../../store/lease/lease.ts';
 import type { Head } from '../../store/ledger/head.ts';
-import { ensureHead, finalizedBy, readHead, saveHead } from '../../store/ledger/head.ts';
+import { ensureHead, finalizedBy, listHeads, readHead, saveHead } from '../../store/ledger/head.ts';
 import { readLedger, removeLedgerLine } from '../../store/ledger/ledger-line.ts';
 import { receiptKey, receiptsOf, storeReceipt } from '../../store/receipts/chain.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
@@ -23,7 +22,8 @@ import { scopeKey, scopePath } from '../../table/keys.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
 import { checkBranchState } from '../prepare/check-commit.ts';
-import { plansInPolicy } from '../prepare/scope-plans.ts';
+import { branchScopeOf } from '../prepare/default-names.ts';
+import { listedPlans } from '../prepare/scope-plans.ts';
 import type { LeasedScope } from './transfer-line.ts';
 import { transferLine } from './transfer-line.ts';
 
@@ -37,11 +37,8 @@ const longLived: ReadonlySet<string> = new Set(['main', 'master']);
 export async function predecessorOf(ports: Ports, run: Run): Promise<ScopeAddress | undefined> {
   const { pullRequest, branch, repository } = run;
   if (pullRequest === undefined || branch === '' || branch === repository.defaultBranch || longLived.has(branch)) return undefined;
-  const own = { ...runAddress(run), scope: scopeName({ pullRequest: undefined, branch, defaultBranch: repository.defaultBranch }) };
-  const [head, heads] = await together([
-    readHead(ports.table, scopeKey(own)),
-    ports.table.list({ index: 'repo', partition: repository.id, prefix: `scope#${own.scope}#` }),
-  ]);
+  const own = { ...runAddress(run), scope: branchScopeOf(run) };
+  const [head, heads] = await together([readHead(ports.table, scopeKey(own)), listHeads(ports.table, repository.id, own.scope)]);
   const address = head ? own : await underFormerPlanName(ports, run, own, heads);
   return address && (await isHeadBranch(ports, run, pullRequest)) ? address : undefined;
 }
@@ -52,7 +49,7 @@ async function underFormerPlanName(ports: Ports, run: Run, own: ScopeAddress, he
     .map((item) => item['address'] as ScopeAddress)
     .filter(({ environment, scope }) => environment === own.environment && scope === own.scope);
   if (others.length === 0) return undefined;
-  const listed: readonly PlanSource[] = run.options.plans ?? (await plansInPolicy(ports, run)).plans;
+  const listed = await listedPlans(ports, run);
   for (const other of others.filter(({ plan }) => !listed.some(({ name }) => name === plan))) {
     const paths = new Set<string>();
     for await (const { plan } of receiptsOf(ports.objects, scopePath(other))) {
@@ -125,7 +122,7 @@ async function recordTransfer(ports: Ports, run: Run, from: ScopeAddress, tenure
   const receipt = {
     ...ports.redactor.maskJson({ ...report, scope: from.scope }),
     fence: tenure.fence,
-    ledger: ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) })),
+    ledger: ledgerForReceipt(ledger),
     history: head.history,
     supersededBy: run.scope,
   };

@@ -1,6 +1,6 @@
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { Recall } from '../op/resource.ts';
-import type { Entry } from './entry.ts';
+import type { Entry, LedgerLine } from './entry.ts';
 
 /** The fields of an entry that describe its value. A restore puts them back with the value. */
 const valueFields = ['fingerprint', 'wrote', 'kept', 'nowKept', 'cleanAt', 'updatedBy', 'recall', 'secretFingerprints', 'onceInputs', 'onceValues'] as const;
@@ -65,3 +65,7 @@ export function withinSize(entries: readonly Entry[], limit: number): readonly E
   const smaller = entries.map(withoutRestoreValues);
   return fits(smaller) ? smaller : entries.map(withoutRestoreState);
 }
+
+/** The ledger as a receipt stores it. */
+export const ledgerForReceipt = (ledger: readonly LedgerLine[]): LedgerLine[] =>
+  ledger.map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));

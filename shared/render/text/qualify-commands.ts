@@ -11,7 +11,7 @@ export interface Place extends CommandContext {
 
 /** These name a run or a digest. */
 const runComments: ReadonlySet<string> = new Set('approve cancel reject retry undo withdraw'.split(' '));
-/** These act on the open pull request that they are posted on. */
+/** Comment commands that name a plan line. They act on the open pull request that they are posted on. */
 const lineComments: ReadonlySet<string> = new Set('accept adopt confirm prune reconcile recreate'.split(' '));
 
 export const placeOf = (report: ShownReport): Place => ({ ...contextOfReport(report), stack: report.stack, comments: report.comments });

@@ -1,4 +1,5 @@
 /** Which keys the stored state was written with. */
+
 import { isUnreadable, problemOf } from '../../errors/error.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import type { Key, Table } from '../../ports/table.ts';
@@ -6,6 +7,7 @@ import { encryptionKeyIdOf } from '../../secrets/encryption.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { KeyUse } from '../../secrets/key-ring.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
+import { listHeads } from '../ledger/head.ts';
 import { readLedger } from '../ledger/ledger-line.ts';
 
 export type KeyIds = Readonly<Record<KeyUse, readonly string[]>>;
@@ -38,7 +40,7 @@ const ciphertextsOf = ({ original, previous, copy, onceOutputs, stack }: Entry):
   [original, previous, previous?.earlier, copy, onceOutputs, stack, stack?.before].map((holder) => holder?.sealed);
 
 export async function listScopes(table: Table, repositories: readonly string[]): Promise<ScopeAddress[]> {
-  const heads = await Promise.all([...new Set(repositories)].map((partition) => table.list({ index: 'repo', partition, prefix: 'scope#' })));
+  const heads = await Promise.all([...new Set(repositories)].map((partition) => listHeads(table, partition)));
   return heads.flat().flatMap((head) => (head['address'] as ScopeAddress | undefined) ?? []);
 }
 

@@ -108,9 +108,9 @@ export async function saveClaim(ports: Writer, identity: Identity, seen: Claim |
 
 export const withoutMark = ({ writing: _over, ...claim }: Claim): Claim => claim;
 
-/** Moves a claim to another line or scope, if it has not changed since it was read. */
-export async function moveClaim(ports: LeasePorts, identity: Identity, seen: Claim, line: string, scope: string = seen.scope): Promise<boolean> {
-  return (await saveClaim(ports, identity, seen, { ...withoutMark(seen), scope, line })) !== undefined;
+/** Moves a claim to another line of its scope, if it has not changed since it was read. */
+export async function moveClaim(ports: LeasePorts, identity: Identity, seen: Claim, line: string): Promise<boolean> {
+  return (await saveClaim(ports, identity, seen, { ...withoutMark(seen), line })) !== undefined;
 }
 
 /** Deletes a claim if it still has the `writeId` read before its entry was removed. Matching on the owner could delete a later run's claim. */

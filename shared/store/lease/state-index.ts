@@ -2,6 +2,7 @@
  * Finds the stacks that may use a state, across the installation. An item only names identities. Their claims lead to the ledger entries, which
  * decide, so a stale name is harmless and a transfer needs no update.
  */
+
 import { together } from '../../errors/together.ts';
 import { isDistinctive, shortDigest } from '../../model/iac/state-facts.ts';
 import { type Entry, entryOf } from '../../model/ledger/entry.ts';
@@ -13,6 +14,7 @@ import { assertReadableItem, isRecord } from '../../table/damaged.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { type ScopeAddress, scopeKey } from '../../table/keys.ts';
 import { type Writer, write } from '../../table/write.ts';
+import { listHeads } from '../ledger/head.ts';
 import { readLedger, readLedgerLine } from '../ledger/ledger-line.ts';
 import { readClaim } from './claim.ts';
 import type { LeasePorts } from './lease.ts';
@@ -112,7 +114,7 @@ export async function unlistStack(ports: Writer, keys: readonly Key[], own: Iden
 export async function listEarlierStacks(ports: LeasePorts, repository: string): Promise<void> {
   const done = indexKey('listed', repository);
   if (await ports.table.get(done)) return;
-  const heads = await ports.table.list({ index: 'repo', partition: repository, prefix: 'scope#' });
+  const heads = await listHeads(ports.table, repository);
   await inBatches(heads, async ({ address }) => {
     const scope = scopeKey(address as ScopeAddress);
     for (const entry of (await readLedger(ports.table, scope)).flatMap(({ entries }) => entries))

@@ -48,6 +48,10 @@ export async function readHead(table: Table, scope: string): Promise<Head | unde
   return item && headOf(item);
 }
 
+/** Lists a repository's heads from its index, which may lag. With `scope`, such as `pr-7`, only that scope's, in every plan and environment. */
+export const listHeads = (table: Table, repository: string, scope?: string): Promise<Item[]> =>
+  table.list({ index: 'repo', partition: repository, prefix: scope === undefined ? 'scope#' : `scope#${scope}#` });
+
 /** Reads only the head's receipt key, so that receipts can be inspected even if the head is damaged. */
 export async function readReceiptKey(table: Table, scope: string): Promise<string | undefined> {
   const key = (await table.get(headKey(scope)))?.['receipt'];

@@ -4,7 +4,7 @@ import { closeEarly } from '../../lifecycle/finish/close-early.ts';
 import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { leaseHeld } from '../../lifecycle/prepare/take-lease.ts';
 import { countManaged } from '../../model/ledger/entry.ts';
-import { withoutKeptValues } from '../../model/ledger/previous-value.ts';
+import { ledgerForReceipt } from '../../model/ledger/previous-value.ts';
 import type { Tenure } from '../../model/ledger/tenure.ts';
 import type { Recovery } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
@@ -75,7 +75,7 @@ async function rebuild(ports: Ports, run: Run, good: ReadableReceipt): Promise<v
 /** Links the recovery's receipt to the newest version, even a damaged one. Throws without a receipt if the ledger is still unreadable. */
 async function record(ports: Ports, run: Run, good: ReadableReceipt, tenure: Tenure, recovery: Recovery): Promise<void> {
   const [scope, path] = [runScope(run), scopePath(runAddress(run))];
-  const ledger = (await readLedger(ports.table, scope)).map((line) => ({ ...line, entries: line.entries.map(withoutKeptValues) }));
+  const ledger = ledgerForReceipt(await readLedger(ports.table, scope));
   const head = await readHead(ports.table, scope);
   if (!head) throw new RetryLater('the restored scope head is missing', 1);
   const managed = countManaged(ledger);

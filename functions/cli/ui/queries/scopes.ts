@@ -3,7 +3,7 @@ import type { RunReport } from '../../../../shared/model/run/report.ts';
 import { mainScope } from '../../../../shared/plan/scope.ts';
 import type { Item } from '../../../../shared/ports/table.ts';
 import { validateStoredReport } from '../../../../shared/render/text/validate-report.ts';
-import { headOf } from '../../../../shared/store/ledger/head.ts';
+import { headOf, listHeads } from '../../../../shared/store/ledger/head.ts';
 import { latestKey, parseReceipt, tryParseReceipt } from '../../../../shared/store/receipts/chain.ts';
 import { inBatches } from '../../../../shared/table/in-batches.ts';
 import { type ScopeAddress, scopePath } from '../../../../shared/table/keys.ts';
@@ -12,13 +12,11 @@ import type { Queries, ScopeSummary } from '../views.ts';
 import { placeOf, statusBadge } from './display.ts';
 import type { SummaryCache } from './summary-cache.ts';
 
-const listHeads = ({ store, repository }: State): Promise<Item[]> => store.table.list({ index: 'repo', partition: repository.id, prefix: 'scope#' });
-
 const addressOf = (head: Item): ScopeAddress => head['address'] as ScopeAddress;
 
 /** Every scope with a receipt: the default branch first, destroyed scopes last. */
 export async function listScopes(state: State): Promise<Queries['scopes']> {
-  const heads = (await listHeads(state)).filter((head) => head['receipt'] !== undefined);
+  const heads = (await listHeads(state.store.table, state.repository.id)).filter((head) => head['receipt'] !== undefined);
   const scopes = heads.map((head) => ({ ...placeOf(addressOf(head)), destroyed: head['tombstone'] !== undefined }));
   return scopes.sort((a, b) => Number(a.destroyed) - Number(b.destroyed) || Number(b.scope === mainScope) - Number(a.scope === mainScope));
 }
@@ -26,7 +24,7 @@ export async function listScopes(state: State): Promise<Queries['scopes']> {
 /** The scopes that manage resources, most recently changed first. */
 export async function listLiveScopes(state: State, cache: SummaryCache): Promise<ScopeSummary[]> {
   // A destroy that has not finished still has an open run.
-  const heads = (await listHeads(state)).filter(({ receipt, tombstone, openRuns }) => receipt && (!tombstone || openRuns));
+  const heads = (await listHeads(state.store.table, state.repository.id)).filter(({ receipt, tombstone, openRuns }) => receipt && (!tombstone || openRuns));
   const scopes = await inBatches(heads, (head) => summarizeScope(state, head, cache));
   return scopes.filter(({ latest }) => latest?.managed !== 0).sort((a, b) => (b.latest?.at ?? '').localeCompare(a.latest?.at ?? ''));
 }
