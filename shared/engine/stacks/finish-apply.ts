@@ -1,0 +1,186 @@
+import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
+import { createdAddresses, hasImports, unownedDeletions } from '../../iac/values/compare-changes.ts';
+import { stateId } from '../../model/iac/state-facts.ts';
+import type { ToolRecord } from '../../model/iac/tool-record.ts';
+import type { ToolFailure, ToolOutcome } from '../../model/iac/tool-work.ts';
+import type { LedgerLine } from '../../model/ledger/entry.ts';
+import { entryOf } from '../../model/ledger/entry.ts';
+import type { JobOutcome, LineResult, RunLine } from '../../model/run/run-line.ts';
+import { recordStale } from '../../store/approvals/stale-plans.ts';
+import { maxLineBytes } from '../../store/ledger/ledger-line.ts';
+import { unsavedStateAdvice } from '../../store/tool-jobs/unsaved-state.ts';
+import { emptyResult, planStale } from '../values/job-outcomes.ts';
+import { relistState } from './accept-state.ts';
+import { buildApplyCommand } from './approval.ts';
+import { approvedChanges, savedPlanOf, stackChanges } from './effects.ts';
+import { deletableAddresses, finalizedEntry, hadExistingResources, seenState, unknownEntry, withReleasedInputs } from './entry.ts';
+import { type StackCommand, stackLabel } from './job.ts';
+import { missingOutputs, storeStackOutputs } from './outputs.ts';
+import { failureProblem, listAddresses, lostProblem, partialApplyNotes, wroteNothing } from './problem.ts';
+import { recordJobEnd, recordNoWrites, type StackApplyContext } from './record.ts';
+import { stackDrift, stackNames, stackResult } from './result.ts';
+import type { ToolRunStatus } from './run.ts';
+import { deletesExisting } from './state-problem.ts';
+import { createBaseline } from './when-changed.ts';
+
+export async function finishApply(job: StackApplyContext, ran: Exclude<ToolRunStatus, { later: number }>, line: RunLine): Promise<JobOutcome> {
+  const { ports, run, hand } = job;
+  const { record } = ran;
+  if ('lost' in ran) {
+    await (ran.lost === 'not-begun' ? recordNoWrites(job, record) : recordJobEnd(job, record, (entry) => unknownEntry(entry, run.id)));
+    const skipped = ran.lost === 'not-begun' && run.stopping !== undefined;
+    return {
+      result: { ...emptyResult, status: skipped ? 'skipped' : 'failed', ...(skipped ? {} : { problem: lostProblem(ran) }), ...identityFields(job, true) },
+    };
+  }
+  const { outcome } = ran;
+  if (outcome.did === 'planned') throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of applying`);
+  const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, hand, outcome);
+  return outcome.did === 'failed' ? recordFailure(job, record, outcome, toolResult, ran) : recordSuccess(job, record, outcome, toolResult);
+}
+
+type Applied = Extract<ToolOutcome, { did: 'applied' }>;
+type ToolResult = Pick<LineResult, 'stack'>;
+
+async function recordSuccess(job: StackApplyContext, record: ToolRecord | undefined, outcome: Applied, toolResult: ToolResult): Promise<JobOutcome> {
+  const { ports, line, op, hand, ledger } = job;
+  const { key } = hand.identity;
+  const stored = storeStackOutputs(ports, op, line.spec, outcome.outputs);
+  const made = createdAddresses(outcome.changes);
+  const entry = entryOf(ledger, hand.identity);
+  const found = entry !== undefined && hadExistingResources(ports, entry, outcome.resources, made);
+  const plan = planOf(job);
+  const missing = missingOutputs(stored);
+  const baseline = record && !missing && outcome.differs.length === 0 ? await createBaseline(job, hand, record, outcome.outputs, stored) : undefined;
+  const known = { ...(outcome.state ? { state: outcome.state } : {}), applied: { found, baseline, ...(plan === undefined ? {} : { plan }) } };
+  const writes = hasWrites(outcome.changes);
+  const after = { ...known, seen: outcome.seen && seenState(job, outcome.seen), imported: hasImports(outcome.changes) };
+  await relistState(job, outcome.seen);
+  await recordJobEnd(job, record, (one) => finalizedEntry(ports, one, writes ? { ...after, by: job.run.id } : after));
+  const drift = outcome.plan ? stackDrift(line.spec, key, outcome.plan.drift) : [];
+  const notes = {
+    ...(drift.length > 0 && writes ? { reconciled: listAddresses(drift.map(({ resource }) => resource.label ?? resource.key)) } : {}),
+    ...(outcome.differs.length > 0 ? { differs: listAddresses(outcome.differs) } : {}),
+    ...(ledger.left ? earlierJobNotes(ledger.left, line.spec.id) : {}),
+  };
+  if (outcome.differs.length > 0)
+    ports.log.error('the applied stack changes differ from the approved ones', { run: job.run.id, line: line.spec.id, differs: outcome.differs.length });
+  const result: LineResult = {
+    status: missing ? 'failed' : writes ? 'applied' : 'unchanged',
+    changes: stackChanges(key, outcome),
+    ...stored.result,
+    drift,
+    ...(missing ? { problem: missing } : {}),
+    ...(Object.keys(notes).length > 0 ? { notes } : {}),
+    names: stackNames(hand, writes, true),
+    stack: { key, ...toolResult.stack, ...(outcome.plan ? { version: outcome.plan.version } : {}) },
+  };
+  return { result: truncateToFit(line, result), secret: stored.secret };
+}
+
+/** Truncates the change and drift lists to fit the line's item. The apply has already happened, so size must not fail the line. */
+function truncateToFit({ spec }: RunLine, result: LineResult): LineResult {
+  const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
+  let room = maxLineBytes - sizeOf([spec, { ...result, changes: [], drift: [] }]);
+  const fits = (one: unknown): boolean => {
+    room -= sizeOf(one) + 1;
+    return room >= 0;
+  };
+  const [changes, drift] = [result.changes.filter(fits), (result.drift ?? []).filter(fits)];
+  const left = result.changes.length - changes.length;
+  if (left + (result.drift ?? []).length === drift.length) return result;
+  return { ...result, changes, drift, notes: { ...result.notes, 'not listed': `${left} more changes` } };
+}
+
+/** SHA-256 of the saved plan that the job applied, if any. */
+const planOf = ({ line }: StackApplyContext): string | undefined => line.spec.approved && savedPlanOf(line.spec.approved)?.sha256;
+
+const hasWrites = (changes: Applied['changes']): boolean =>
+  changes.some(({ actions, previousAddress }) => previousAddress !== undefined || actions.some((one) => one !== 'none' && one !== 'read'));
+
+/** Notes about a tool job that outlived its run. */
+function earlierJobNotes({ run, did, done, notDone, unsavedState }: NonNullable<LedgerLine['left']>, line: string): Record<string, string> {
+  const what = did === 'applied' ? 'applied this stack' : did === 'failed' ? 'failed' : `ended without a result (${did})`;
+  const more = partialApplyNotes({ ...(done ? { done } : {}), ...(notDone ? { notDone } : {}) });
+  const toolResult = Object.entries(more).map(([name, text]) => `; ${name}: ${text}`);
+  return {
+    'earlier job': `the tool job of run ${run.slice(0, 12)} ${what}${toolResult.join('')}`,
+    ...(unsavedState ? { 'unsaved state': unsavedStateAdvice(run, line) } : {}),
+  };
+}
+
+async function recordFailure(
+  job: StackApplyContext,
+  record: ToolRecord | undefined,
+  failure: ToolFailure & Pick<ToolOutcome, 'seen'>,
+  toolResult: ToolResult,
+  runner: RunnerReport,
+): Promise<JobOutcome> {
+  const { line, run, ports } = job;
+  const { approved } = line.spec;
+  if (approved && (failure.cause === 'state-moved' || failure.cause === 'not-approved')) {
+    // Mark the run stale first, so that a retry after a crash sees that the round has ended.
+    const response = await markStale(job, failure.cause === 'state-moved' ? 'state' : 'drift', staleMessage(line.spec.id));
+    await recordNoWrites(job, record);
+    return response;
+  }
+  if (failure.cause === 'deletes-existing') {
+    const addresses = unownedDeletions(stateLimits(job).deletable ?? [], failure.planned?.changes ?? [], ports.redactor.mask);
+    await recordNoWrites(job, record);
+    const problem = deletesExisting(stackLabel(job.hand.stack), listAddresses(addresses));
+    return { result: { ...emptyResult, status: 'blocked', problem, ...identityFields(job, false), ...toolResult } };
+  }
+  // Every planned create counts as ours, finished or not, because the resource did not exist before.
+  const planned = failure.planned?.changes ?? approvedChanges(job.hand.identity.key, approved ?? []);
+  const imported = hasImports(planned.filter(({ address }) => !failure.notDone?.includes(address)));
+  const known = { ...(failure.state ? { state: failure.state } : {}), made: createdAddresses(planned), imported, fresh: wasEmpty(job, failure), by: run.id };
+  if (wroteNothing(failure, buildApplyCommand(job).do === 'plan-and-apply')) await recordNoWrites(job, record);
+  else {
+    const seen = failure.seen && seenState(job, failure.seen);
+    await relistState(job, seen);
+    await recordJobEnd(job, record, (entry) => finalizedEntry(ports, withReleasedInputs(entry, seen), { ...known, seen }));
+  }
+  const stopped = failure.cause === 'stopped' && run.stopping !== undefined && (failure.done ?? []).length === 0 && failure.unsavedState === undefined;
+  if (stopped) return { result: { ...emptyResult, status: 'skipped', ...identityFields(job, true), ...toolResult } };
+  const notes = partialApplyNotes(failure);
+  ports.log.warn('stack apply failed', { run: run.id, line: line.spec.id, cause: failure.cause });
+  return {
+    result: {
+      ...emptyResult,
+      status: 'failed',
+      problem: failureProblem(failure, runner, line),
+      ...(Object.keys(notes).length > 0 ? { notes } : {}),
+      ...identityFields(job, true),
+      ...toolResult,
+    },
+  };
+}
+
+/** Whether an interrupted apply started with no state. Pulumi plans do not reveal this. */
+function wasEmpty({ hand, line: { spec } }: StackApplyContext, { cause, planned, done = [] }: ToolFailure): boolean {
+  if (hand.stack.tool === 'pulumi' || (cause !== 'apply-failed' && done.length === 0)) return false;
+  if (planned) return planned.state === undefined;
+  const saved = spec.approved && savedPlanOf(spec.approved);
+  return saved !== undefined && saved.lineage === undefined;
+}
+
+export const staleMessage = (line: string): string => `The changes to line ${line} no longer match what was approved, so they were not applied.`;
+
+/** Skips a line whose approved plan can no longer be applied, and marks the run for replanning (P7). */
+export async function markStale({ ports, run, line }: StackApplyContext, cause: 'state' | 'drift', message: string): Promise<JobOutcome> {
+  await recordStale(ports, run, line.spec.id, cause);
+  return planStale(message);
+}
+
+/** Names the stack in every result, for conflict detection and so that its entry is kept whatever the outcome. */
+export const identityFields = ({ hand }: StackApplyContext, writes: boolean): Pick<LineResult, 'names' | 'stack'> => ({
+  names: stackNames(hand, writes, true),
+  stack: { key: hand.identity.key },
+});
+
+export function stateLimits({ ledger, hand }: StackApplyContext): Pick<StackCommand, 'expects' | 'deletable'> {
+  const entry = entryOf(ledger, hand.identity);
+  const { seen, unverified } = entry?.stack ?? {};
+  const deletable = deletableAddresses(entry);
+  return { ...(seen && !unverified && { expects: stateId(seen) }), ...(deletable && { deletable }) };
+}
