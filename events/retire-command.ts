@@ -1,6 +1,9 @@
 import { z } from 'zod';
 import { commandRecord } from './command-record.ts';
 
+/** `owner/name`, or GitHub's numeric id. */
+export const typedRepositoryPattern = /^([\w.-]{1,100}\/[\w.-]{1,100}|\d{1,20})$/;
+
 /**
  * An administrator's command for a repository that GitHub no longer has, stored like other commands. Only `POST /cli/retire` writes it, and
  * versions that do not know format 4 refuse it.
@@ -11,7 +14,7 @@ export const retireCommand = commandRecord
     format: z.literal(4),
     intent: z.literal('retire'),
     /** `id` is as typed: `owner/name` in lower case, or GitHub's numeric id. */
-    repository: z.strictObject({ id: z.string().regex(/^([\w.-]{1,100}\/[\w.-]{1,100}|\d{1,20})$/, 'expected owner/name or a numeric id') }),
+    repository: z.strictObject({ id: z.string().regex(typedRepositoryPattern, 'expected owner/name or a numeric id') }),
     /** `check` only finds the repository and confirms that it is gone. */
     action: z.enum(['check', 'destroy', 'forget']),
     /** The result: the repository, and the run of each scope. */

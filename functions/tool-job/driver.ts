@@ -52,7 +52,7 @@ export interface ToolDriver {
    * @throws ToolFailed `init-failed`, `source-unusable`
    */
   prepare(approved?: PlanToApply): Promise<void>;
-  /** Reads the state's identity. Undefined if the state cannot be read; after an apply, also if it was not read back. */
+  /** Reads the state's location, lineage and resources. Undefined if reading it fails, or failed when the apply ended. */
   readState(): Promise<StateFacts | undefined>;
   /** Removes what `prepare` created in the backend, when the job ends without a plan. */
   discard?(): Promise<void>;

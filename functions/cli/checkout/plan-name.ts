@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { policyPath } from '../../../shared/policy/policy-file.ts';
 import { readPolicy } from '../../../shared/policy/read.ts';
+import { planNamePattern } from '../../../shared/policy/schema/file.ts';
 import { git } from './git.ts';
 import { pathInRepository } from './pushed.ts';
 
@@ -23,7 +24,7 @@ export async function committedPolicies(root: string): Promise<Policy[]> {
 export const defaultPlanName = 'main';
 
 /** Whether a word could be the name of a plan in the policy. */
-export const isPlanName = (word: string): boolean => /^[a-z][a-z0-9_-]{0,39}$/.test(word);
+export const isPlanName = (word: string): boolean => planNamePattern.test(word);
 
 export function isFile(folder: string, path: string): boolean {
   try {

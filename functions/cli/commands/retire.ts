@@ -1,3 +1,4 @@
+import { typedRepositoryPattern } from '../../../events/retire-command.ts';
 import { LockkeeperError } from '../../../shared/errors/error.ts';
 import type { Entry } from '../../../shared/model/ledger/entry.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
@@ -25,7 +26,7 @@ export const retireCommand: CommandHandler<RetireInput> = (input, { backend }) =
 export function retireAction({ repository, forget, yes, env, pr, branch, plan, planGiven }: RetireInput): 'check' | 'destroy' | 'forget' {
   if ((env ?? pr ?? branch ?? planGiven) !== undefined || !planSpellings(defaultPlanPath).includes(plan))
     throw new LockkeeperError({ code: 'USAGE', message: 'retire covers every plan, environment and scope.', hint: 'Remove --plan, --env, --pr and --branch.' });
-  if (!/^([\w.-]{1,100}\/[\w.-]{1,100}|\d{1,20})$/.test(repository))
+  if (!typedRepositoryPattern.test(repository))
     throw new LockkeeperError({
       code: 'USAGE',
       message: 'The repository must be given as owner/name or as its numeric id.',

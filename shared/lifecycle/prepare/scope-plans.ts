@@ -82,7 +82,7 @@ export async function currentCommit({ codeHost }: Pick<Ports, 'codeHost'>, run: 
 }
 
 /** The plans that a local run brought with it, or else the policy's. Only the run's own while the policy is invalid. */
-export async function listedPlans(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<readonly PlanSource[]> {
+export async function plansOfRun(ports: Pick<Ports, 'codeHost' | 'timing'>, run: Run): Promise<readonly PlanSource[]> {
   if (run.options.plans) return run.options.plans;
   try {
     return (await loadPolicy(ports, run.repository)).plans;

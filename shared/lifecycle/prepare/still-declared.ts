@@ -19,7 +19,7 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { inBatches } from '../../table/in-batches.ts';
 import { scopeKey } from '../../table/keys.ts';
 import type { Declared, ScopePlans } from './scope-plans.ts';
-import { currentCommit, listedPlans, scopePlans } from './scope-plans.ts';
+import { currentCommit, plansOfRun, scopePlans } from './scope-plans.ts';
 
 /**
  * Adds a refusal to each line that would delete such a resource. A closed pull request has no configuration left to ask. Break-glass cannot
@@ -31,7 +31,7 @@ export async function refuseStillDeclared(ports: Ports, run: Run, lines: readonl
   if (selected.length === 0 || followsBranch(run) || keepsResources(run) || ports.codeHost.unverified) return [...lines];
   // A local run has its plan files in `options.plans`. What is committed may be older than what was applied.
   if (ports.codeHost.surfaces === undefined && !run.options.plans) return [...lines];
-  const listed = await listedPlans(ports, run);
+  const listed = await plansOfRun(ports, run);
   const asked = listed.filter(({ name }) => isPrune || name !== run.plan.name);
   const commit = asked.length === 0 ? undefined : await currentCommit(ports, run);
   if (commit === undefined) return [...lines];

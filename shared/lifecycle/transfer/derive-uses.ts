@@ -53,7 +53,7 @@ async function deriveUses(ports: Ports, run: Run): Promise<boolean> {
   const after = progress?.['todo'] === todo.join() ? String(progress['after']) : '';
   const left = scopes.filter((scope) => !done.has(scopeAddress(scope).repository) && scope > after).sort();
   let all: Promise<Entry[]> | undefined;
-  const everyEntry = (): Promise<Entry[]> => (all ??= entriesOf(ports, scopes));
+  const everyEntry = (): Promise<Entry[]> => (all ??= linesOf(ports, scopes).then((lines) => lines.flatMap(({ entries }) => entries)));
   for (let start = 0; start < left.length; start += batch) {
     if (start > 0 && ports.clock.now() > until) {
       await write(ports, derivedUsesKey, { set: { todo: todo.join(), after: left[start - 1] } }, always);
@@ -73,9 +73,9 @@ async function liveScopes({ table }: Pick<Ports, 'table'>, repository: string): 
   return heads.filter(({ tombstone, receipt }) => receipt && !tombstone).map(({ address }) => scopeKey(address as ScopeAddress));
 }
 
-async function entriesOf({ table }: Pick<Ports, 'table'>, scopes: readonly string[]): Promise<Entry[]> {
+async function linesOf({ table }: Pick<Ports, 'table'>, scopes: readonly string[]): Promise<LedgerLine[]> {
   const ledgers = await inBatches(scopes, (scope) => unlessUnreadable(() => readLedger(table, scope)));
-  return ledgers.flatMap((ledger = []) => ledger.flatMap(({ entries }) => entries));
+  return ledgers.flatMap((ledger = []) => ledger);
 }
 
 /** One damaged scope must not stop every run of the installation. Its own runs report the damage. */
@@ -137,9 +137,8 @@ async function identitiesOf(ports: Ports, scope: string, { receipt, line, key }:
 }
 
 /** The repository's stacks with the key. Once the run has expired, those of lines with the same id count. */
-async function stacksOf({ table }: Ports, scope: string, line: LineReport, key: string | undefined): Promise<Identity[]> {
-  const scopes = await liveScopes({ table }, scopeAddress(scope).repository);
-  const lines = (await inBatches(scopes, (other) => unlessUnreadable(() => readLedger(table, other)))).flatMap((ledger = []) => ledger);
+async function stacksOf(ports: Ports, scope: string, line: LineReport, key: string | undefined): Promise<Identity[]> {
+  const lines = await linesOf(ports, await liveScopes(ports, scopeAddress(scope).repository));
   return lines.flatMap(({ line: id, entries }) => entries.filter((one) => one.stack && (key === undefined ? id === line.id : one.key === key)));
 }
 

@@ -13,7 +13,7 @@ import type { ScopeAddress } from '../../table/keys.ts';
 import { releaseAndWake } from '../control/run-lease.ts';
 import type { LoadedPlan } from '../prepare/load-plan.ts';
 import type { ScopePlans } from '../prepare/scope-plans.ts';
-import { listedPlans, scopePlans } from '../prepare/scope-plans.ts';
+import { plansOfRun, scopePlans } from '../prepare/scope-plans.ts';
 import type { BothWays } from './between-plans.ts';
 import { withOtherPlan } from './between-plans.ts';
 import type { Move } from './find-moves.ts';
@@ -65,7 +65,7 @@ async function transferGroup(run: Run, { toOther, fromOther }: BothWays, moves: 
 /** For a destroy or prune that a user started. A closed pull request is destroyed in every plan anyway. */
 export async function followMovesForRemoval(ports: Ports, run: Run): Promise<Run | undefined> {
   if (followsBranch(run) || run.options.moveTo) return run;
-  const policy = { plans: await listedPlans(ports, run) };
+  const policy = { plans: await plansOfRun(ports, run) };
   return (await followMoves(ports, run, scopePlans(ports, run, policy, run.commit), async () => true))?.run;
 }
 

@@ -23,7 +23,7 @@ import { releaseAndWake } from '../control/run-lease.ts';
 import { supersedeOpenRuns } from '../finish/supersede.ts';
 import { checkBranchState } from '../prepare/check-commit.ts';
 import { branchScopeOf } from '../prepare/default-names.ts';
-import { listedPlans } from '../prepare/scope-plans.ts';
+import { plansOfRun } from '../prepare/scope-plans.ts';
 import type { LeasedScope } from './transfer-line.ts';
 import { transferLine } from './transfer-line.ts';
 
@@ -49,7 +49,7 @@ async function underFormerPlanName(ports: Ports, run: Run, own: ScopeAddress, he
     .map((item) => item['address'] as ScopeAddress)
     .filter(({ environment, scope }) => environment === own.environment && scope === own.scope);
   if (others.length === 0) return undefined;
-  const listed = await listedPlans(ports, run);
+  const listed = await plansOfRun(ports, run);
   for (const other of others.filter(({ plan }) => !listed.some(({ name }) => name === plan))) {
     const paths = new Set<string>();
     for await (const { plan } of receiptsOf(ports.objects, scopePath(other))) {

@@ -1,5 +1,5 @@
 import type { Run } from './run.ts';
-import { scopeFlagsOf, shellQuote } from './suggested-commands.ts';
+import { defaultPlanPath, scopeFlagsOf, shellQuote } from './suggested-commands.ts';
 
 /** A line of a plan, by the plan's name. */
 export interface PlanLineRef {
@@ -15,4 +15,4 @@ export function moveCommand(from: PlanLineRef, to: PlanLineRef, run: Pick<Run, '
 
 /** The flags that select another plan, by name or path, in the run's environment and scope. */
 export const flagsForPlan = (run: Pick<Run, 'environment' | 'pullRequest' | 'branch' | 'plan'>, plan: string): string =>
-  `${scopeFlagsOf({ ...run, plan: { name: 'main', path: 'release.plan.yaml' } })} --plan ${shellQuote(plan)}`;
+  `${scopeFlagsOf({ ...run, plan: { name: 'main', path: defaultPlanPath } })} --plan ${shellQuote(plan)}`;

@@ -15,10 +15,12 @@ const events = z.strictObject({
   push: z.array(environmentName).optional().meta({ description: 'Environments that a push to the default branch applies to. Default: `[production]`.' }),
 });
 
+export const planNamePattern = /^[a-z][a-z0-9_-]{0,39}$/;
+
 const plan = z
   .strictObject({
     name: patternString(
-      /^[a-z][a-z0-9_-]{0,39}$/,
+      planNamePattern,
       'a plan name must start with a letter and have up to 40 lower-case letters, digits, `_` or `-`, as in `billing`',
       'billing',
     ).meta({ description: 'Name shown in checks and comments. The plan’s state is stored under it.' }),

@@ -18,8 +18,10 @@ import type { Claim, Holder } from './claim.ts';
 import type { LeasePorts } from './lease.ts';
 
 /**
- * 2: a protected line of the default branch. 1: a protected line elsewhere. 0: any other line, such as a preview's.
- * Ownership passes only to an equal or higher rank.
+ * How well a line is protected. A resource's ownership passes only to a line of equal or higher rank.
+ * - 2: the line is in a protected environment and on the default branch, such as production.
+ * - 1: it is in a protected environment, on another branch or a pull request.
+ * - 0: it needs no approval, such as a preview.
  */
 export type Rank = 0 | 1 | 2;
 

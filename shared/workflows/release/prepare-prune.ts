@@ -88,7 +88,7 @@ const nothingToRemove = (run: Run, line: string, ledger: readonly LedgerLine[]):
 
 function notRecorded(line: string, ledger: readonly LedgerLine[]): Problem {
   const lines = ledger.filter(({ entries }) => entries.length > 0).map((one) => one.line);
-  const where = lines.length === 0 ? 'Nor has any other line of this scope.' : `Lines with resources: ${listed(lines)}.`;
+  const where = lines.length === 0 ? 'This scope manages no resources.' : `Lines with resources: ${listed(lines)}.`;
   return { code: 'USAGE', message: `Line ${quoted(line)} has no resources. ${where}`, hint: 'Run `lockkeeper show` to list managed resources.' };
 }
 

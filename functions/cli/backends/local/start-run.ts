@@ -1,8 +1,8 @@
 import { confirmStep, findStep } from '../../../../shared/intake/requests/confirm-line.ts';
 import { optionsForLineCommand } from '../../../../shared/intake/requests/record-line-command.ts';
 import type { ActiveLine } from '../../../../shared/model/config/plan.ts';
+import { flagsForPlan } from '../../../../shared/model/run/move-command.ts';
 import type { PlanSource, RunOptions } from '../../../../shared/model/run/run.ts';
-import { scopeFlagsOf, shellQuote } from '../../../../shared/model/run/suggested-commands.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import { defaultPlanPath } from '../../../../shared/plan/plan-path.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
@@ -101,11 +101,11 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
 
 /** A destroy without `--plan` covers only the default plan. */
 function otherPlanNotes(known: KnownPlans, own: PlanSource, release: Release, target: Target): string[] {
-  const where = scopeFlagsOf({ ...release, plan: { name: 'main', path: defaultPlanPath } });
+  const scope = { ...release, plan: own };
   return plansWithState(known)
     .filter(({ name, lines }) => name !== own.name && lines.length > 0)
     .map(({ name, plan }) =>
-      withFlags(`Plan ${name} keeps its resources. To delete them too: \`lockkeeper destroy${where} --plan ${shellQuote(plan)}\`.`, { ...target }),
+      withFlags(`Plan ${name} keeps its resources. To delete them too: \`lockkeeper destroy${flagsForPlan(scope, plan)}\`.`, { ...target }),
     );
 }
 
